@@ -354,6 +354,7 @@ impl Ledger {
     /// not, the time since then includes time in which `spot` could neither observe nor act.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
         const NEGLIGIBLE_ABSENCE: Duration = Duration::from_mins(1);
+
         let was_quick_restart =
             |started| self.noted_before.is_some_and(|last| started <= last + NEGLIGIBLE_ABSENCE);
         self.started.is_none_or(|started| started <= since || was_quick_restart(started))
@@ -361,8 +362,10 @@ impl Ledger {
 
     /// Since when the cluster could not be observed, if that is so now.
     pub fn unseen_since(&self) -> Option<Timestamp> {
-        let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
-        unseen.map(|(_, block)| block.since)
+        self.blocked
+            .iter()
+            .find(|(key, _)| key.code == BlockCode::Unseen)
+            .map(|(_, block)| block.since)
     }
 
     /// The refusals of the safety check that have not been lifted.
@@ -404,6 +407,7 @@ impl Ledger {
         let device_votes = self.device.map_or(0, |device| device.votes);
         let counts_device =
             qdevice == CountQDevice::Always || self.device.is_some_and(|device| device.is_voting);
+
         let expected = votes.values().sum::<u32>() + device_votes;
         let member_votes: u32 =
             votes.iter().filter(|(host, _)| members.contains(*host)).map(|(_, votes)| votes).sum();

@@ -40,6 +40,7 @@ impl LeaseTally {
         if claims.contains_key(SHUT_DOWN_MARKER) {
             return false;
         }
+
         claims.iter().any(|(key, until)| {
             until.is_none_or(|until| now < until)
                 && !suspended.iter().any(|guest| is_request_for(key, *guest))

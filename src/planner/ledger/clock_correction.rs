@@ -53,6 +53,7 @@ impl super::Ledger {
             for pause in &mut host.pauses {
                 correction.shift_with(&mut pause.since, &mut pause.until);
             }
+
             for replaced in host.undo_log.records_mut() {
                 for lease in &mut replaced.leases {
                     correction.shift_with(&mut lease.since, &mut lease.until);
@@ -61,6 +62,7 @@ impl super::Ledger {
                     correction.shift_with(&mut pause.since, &mut pause.until);
                 }
             }
+
             if let Some(answering) = &mut host.answering {
                 correction.shift_with(answering, &mut host.booted);
             }
@@ -74,6 +76,7 @@ impl super::Ledger {
             host.ended_wakes.correct_times(correction);
             correction.shift(host.failures.values_mut().map(|failure| &mut failure.at));
         }
+
         for guest in self.guests.values_mut() {
             correction.shift(guest.last.iter_mut().map(|last| &mut last.at));
             correction.shift(guest.placed.iter_mut().map(|placed| &mut placed.at));
@@ -81,12 +84,14 @@ impl super::Ledger {
             correction.shift(guest.stop_request.iter_mut().map(|stop| &mut stop.since));
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
+
         for operation in self.operations.values_mut() {
             correction.shift_operation(operation);
         }
         for block in self.blocked.values_mut() {
             correction.shift([&mut block.since, &mut block.reported_at]);
         }
+
         correction.shift(self.started.iter_mut().chain(&mut self.back_from_absence));
         correction.shift(self.power_back.iter_mut().chain(&mut self.config_changed));
         correction.shift(&mut self.device_failed);

@@ -126,12 +126,14 @@ impl ClientsOfDoor {
 
     fn note_call(&mut self, at: Timestamp, caller: Caller, guest: Option<Vmid>, reconnects: bool) {
         self.opened_by = Some(caller);
+
         // Only a door at the guest's own address has to wait for a sign of use, because it no
         // longer gets the requests once the guest runs. Any other door sees the use itself, as
         // further requests.
         let is_at_own_address = caller.port.is_some();
         self.unproven_wake =
             if is_at_own_address { guest.map(|guest| (caller.client, guest)) } else { None };
+
         let earlier_wakes = self.reconnect_wakes.take().map_or(0, |(_, count)| count);
         if reconnects {
             self.reconnect_wakes = guest.map(|guest| (guest, earlier_wakes.saturating_add(1)));
@@ -202,6 +204,7 @@ mod tests {
         let port = Some(Port { protocol: Protocol::Tcp, number: 445 });
         let caller = Caller { client: CLIENT, port };
         let guest = Some(Vmid(200));
+
         for (event, number) in events.chars().zip(1..) {
             let door = "files".to_owned();
             let host = "host3".into();
@@ -213,6 +216,7 @@ mod tests {
             };
             clients.apply(day(number), &entry);
         }
+
         clients.of("files").unwrap().is_share(CLIENT, day(events.len() as u64 + days_later))
     }
 

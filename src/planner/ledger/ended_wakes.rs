@@ -39,10 +39,13 @@ impl EndedWakes {
     /// not explain a later boot: the owner was told of the failure, and may have pressed the power
     /// button.
     pub fn possible_causes(&self, booted: Timestamp) -> impl Iterator<Item = &Operation> {
-        let possible = self.0.iter().rev().filter(move |EndedWake { wake, ended }| {
-            wake.stage != OperationStage::Failed || booted <= *ended
-        });
-        possible.map(|ended| &ended.wake)
+        self.0
+            .iter()
+            .rev()
+            .filter(move |EndedWake { wake, ended }| {
+                wake.stage != OperationStage::Failed || booted <= *ended
+            })
+            .map(|ended| &ended.wake)
     }
 
     pub(super) fn correct_times(&mut self, correction: ClockCorrection) {

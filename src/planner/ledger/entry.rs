@@ -974,6 +974,7 @@ impl Entry {
         else {
             return None;
         };
+
         let since = restored_since.unwrap_or(at);
         Some(Lease { by, origin, since, until, because, guest, alone, tag })
     }

@@ -151,10 +151,11 @@ impl HostRecord {
         ends: impl Fn(&Pause) -> bool,
     ) -> Vec<Entry> {
         let entry = |only| Entry::ScheduleResumed { host: host.clone(), why: why.to_owned(), only };
-        let ended = Vec::from_iter(self.pauses.iter().filter(|pause| ends(pause)));
+        let ended: Vec<_> = self.pauses.iter().filter(|pause| ends(pause)).collect();
         if !ended.is_empty() && ended.len() == self.pauses.len() {
             return vec![entry(None)];
         }
+
         ended.into_iter().map(|pause| entry(Some(pause.by.clone()))).collect()
     }
 }

@@ -103,6 +103,7 @@ mod tests {
             let failure = Failure { times, at: Timestamp::UNIX_EPOCH, because: None, to: None };
             failure.pause(tried).as_secs() / 60
         };
+
         assert_eq!(
             [1, 2, 3, 4, 99].map(|times| after(AttemptKind::Wake, times)),
             [5, 10, 20, 30, 30]

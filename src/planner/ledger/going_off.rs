@@ -57,11 +57,12 @@ impl Ledger {
 
     /// The hosts whose power-off is [`PowerOffProgress::Requested`].
     pub fn stopping(&self) -> BTreeSet<HostName> {
-        let hosts = self.requested().filter_map(|request| {
-            let Request::PowerOff { host } = request else { return None };
-            Some(host.clone())
-        });
-        hosts.collect()
+        self.requested()
+            .filter_map(|request| {
+                let Request::PowerOff { host } = request else { return None };
+                Some(host.clone())
+            })
+            .collect()
     }
 
     /// When a guest that is still down was last stopped for the power-off of `host`. Only stops
@@ -69,16 +70,18 @@ impl Ledger {
     pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
         let record = self.host(host);
         let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
-        let stops = self
-            .guests
+
+        self.guests
             .values()
             .filter(|guest| guest.stopped_by_command().is_none())
             .filter(|guest| !guest.is_stopped_after_maintenance())
-            .filter_map(GuestRecord::stopped);
-        let stops_for_power_off = stops.filter(|(stop, how)| {
-            stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
-        });
-        stops_for_power_off.map(|(stop, _)| stop.at).filter(|at| Some(*at) > since).max()
+            .filter_map(GuestRecord::stopped)
+            .filter(|(stop, how)| {
+                stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
+            })
+            .map(|(stop, _)| stop.at)
+            .filter(|at| Some(*at) > since)
+            .max()
     }
 
     /// Whether the `tasks` of PVE show that `host` is shutting down, whoever asked for that.

@@ -298,10 +298,12 @@ impl GuestRecord {
     pub(super) fn started(&mut self, at: Timestamp, host: Option<&HostName>, by_others: bool) {
         self.started_manually = by_others;
         self.resumed_for_backup = self.runs_for_backup();
+
         let last_host = self.last.as_ref().map(|last| &last.host);
         let Some(host) = host.or(last_host).cloned() else { return };
         self.home.get_or_insert(Home { host: host.clone(), since: None });
         self.set_state(at, &host, GuestState::Runs);
+
         // A move of the stopped guest is harmless if it starts there after all.
         self.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
     }
@@ -333,6 +335,7 @@ impl GuestRecord {
         if what == GuestState::Off {
             self.run_origin = None;
         }
+
         self.earlier_run = match what {
             GuestState::Runs => self.earlier_run,
             GuestState::Stopped { .. } | GuestState::OffAfterRequest => None,
@@ -342,6 +345,7 @@ impl GuestRecord {
                 ended: at,
             }),
         };
+
         self.not_moved = None;
         self.maintenance = None;
         self.last = Some(LastGuestEvent { at, host: host.clone(), what });
@@ -362,6 +366,7 @@ impl GuestRecord {
         if self.runs().is_none() {
             self.stop_request = None;
         }
+
         // The guest is stopped only until its usual hours, and the request is kept to show that.
         if request_allows_return && (is_requested_stop || is_stop_by_spot) {
             return state;
@@ -370,6 +375,7 @@ impl GuestRecord {
         if is_requested_stop {
             return GuestState::Off;
         }
+
         // The request has not caused this stop, so it no longer applies.
         if matches!(state, GuestState::Stopped { .. }) {
             self.stop_request = None;

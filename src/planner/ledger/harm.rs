@@ -49,6 +49,7 @@ impl Harm {
         if self.times >= HARMS_AT_MOST {
             return None;
         }
+
         let pause =
             if self.is_of_live_state() { LIVE_RETRIED_AFTER } else { RESTART_RETRIED_AFTER };
         self.at.checked_add(pause).ok()
@@ -67,6 +68,7 @@ impl Circumstances {
         fn differs<T: PartialEq>(left: Option<T>, right: Option<T>) -> bool {
             left.zip(right).is_some_and(|(left, right)| left != right)
         }
+
         differs(self.configuration, other.configuration)
             || differs(self.source_version.as_ref(), other.source_version.as_ref())
             || differs(self.target_version.as_ref(), other.target_version.as_ref())

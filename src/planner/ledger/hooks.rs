@@ -73,6 +73,7 @@ impl HookRecord {
     pub(super) fn ended(&mut self, at: Timestamp, failure: Option<&String>) {
         let Some(run) = self.running.take() else { return };
         self.ended_at = Some(at);
+
         match (run.point, failure) {
             (HookPoint::BeforeOff, None) => {
                 if let Some(done) = &mut self.prepared {

@@ -275,8 +275,11 @@ impl HostRecord {
     /// The `end` of a window that is open `at` that time, or the beginning of a booking to be off
     /// if that comes first.
     pub fn end_before_booking(&self, at: Timestamp, end: Timestamp) -> Timestamp {
-        let beginnings = self.off_bookings.iter().map(|booking| booking.from);
-        beginnings.filter(|from| *from > at).fold(end, Timestamp::min)
+        self.off_bookings
+            .iter()
+            .map(|booking| booking.from)
+            .filter(|from| *from > at)
+            .fold(end, Timestamp::min)
     }
 
     /// The pauses of `spot down`.
@@ -346,14 +349,21 @@ impl HostRecord {
     pub fn late_seconds(&self) -> u64 {
         /// The number of latest estimates considered.
         const ESTIMATES_CONSIDERED: usize = 5;
-        let latest = self.estimate_errors.iter().rev().take(ESTIMATES_CONSIDERED);
-        latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
+
+        self.estimate_errors
+            .iter()
+            .rev()
+            .take(ESTIMATES_CONSIDERED)
+            .copied()
+            .max()
+            .map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
     }
 
     /// Maintains `lapsed`: the leases of jobs that ran out by themselves. A job may take such a
     /// lease again, unless a person has switched the host off since.
     fn note_lapsed_leases(&mut self, at: Timestamp, entry: &Entry) {
         const KEPT: usize = 50;
+
         if let Entry::LeaseEnded { by: Some(by), ended_by: None, .. } = entry {
             let ran_out = self.leases.iter().filter(|lease| {
                 lease.by == *by
@@ -379,6 +389,7 @@ impl HostRecord {
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         // This comes first, because it copies leases that the entry is about to remove.
         self.note_lapsed_leases(at, entry);
+
         match entry {
             // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
             Entry::LeaseOrPause { wants: Wants::Off, by, .. } if by == BY_HAND => {}
@@ -396,9 +407,11 @@ impl HostRecord {
                 self.leases.extend(entry.lease(at));
                 self.note_command(entry);
             }
+
             Entry::HostJoined { same_boot, .. } => self.joined(at, *same_boot),
             Entry::HostUp { how, booted, .. } => self.boot_decided(*how, *booted),
             Entry::HostLeft { seconds, leaving, .. } => self.left(at, *leaving, *seconds),
+
             Entry::LeaseEnded { by: None, guest: None, .. } => {
                 self.leases.clear();
                 self.pauses.clear();
@@ -422,6 +435,7 @@ impl HostRecord {
             Entry::ScheduleResumed { .. } | Entry::ShutdownEnded { .. } => {
                 self.shutdown_ended = true;
             }
+
             Entry::DrainRequested { by, command, .. } => self.add_drain(at, by, *command),
             Entry::Frozen { by, keeps_drain, .. } => self.freeze(at, by, *keeps_drain),
             Entry::RebootExpected { by, .. } => self.rebooted_by = Some(by.clone()),
@@ -429,6 +443,7 @@ impl HostRecord {
             Entry::DrainReleased { only: Some(command), .. } => self.remove_drain(*command),
             Entry::DrainReleased { only: None, .. } => self.end_drain(),
             Entry::Unfrozen { .. } => self.unfreeze(),
+
             Entry::MappingShared { mapping, devices, .. } => {
                 self.mapped_devices.insert(mapping.clone(), *devices);
             }
@@ -449,6 +464,7 @@ impl HostRecord {
                 }
             }
             Entry::StoragesMissing { storages, .. } => self.missing_storages.clone_from(storages),
+
             Entry::PoolNeeds { .. } => self.on_periods.begin(at),
             Entry::PoolSpares { since, .. } => self.on_periods.end(*since),
             Entry::WakeEstimated { policy, opens, boot_seconds, guests, move_seconds, .. } => {
@@ -468,6 +484,7 @@ impl HostRecord {
                     wake.served = true;
                 }
             }
+
             Entry::WakeProven { print, .. } => {
                 self.set_proof(print);
                 self.proven_at = Some(at);
@@ -491,6 +508,7 @@ impl HostRecord {
                 // be used to correct later estimates.
                 self.expected = None;
             }
+
             Entry::HookStarted { host, hook, point, after_on } => {
                 let run =
                     HookRun { host: host.clone(), hook: hook.clone(), point: *point, since: at };
@@ -527,12 +545,14 @@ impl HostRecord {
             keep_sample(&mut self.power_offs, at);
             self.was_asked_for = !self.leases.is_empty();
         }
+
         self.set_membership(at, false);
         self.expected = None;
         self.declined = None;
         self.failures.remove(&AttemptKind::PowerOff);
         self.hooks.drop_due();
         self.card.host_left();
+
         if let Some(seconds) = shutdown_seconds {
             keep_sample(&mut self.shutdowns, seconds);
         }
@@ -562,6 +582,7 @@ impl HostRecord {
         let ends =
             |lease: &Lease| holder.is_none_or(|holder| lease.by == holder) && lease.guest == guest;
         let requested = self.leases.iter().find(|lease| ends(lease) && lease.origin.is_requested());
+
         // A job that reboots its host need not be told that this has ended its lease.
         if let Some(ended_by) = ended_by
             && let Some(lease) = requested
@@ -571,6 +592,7 @@ impl HostRecord {
             self.ended.retain(|earlier| earlier.at == at);
             self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by: ended_by.to_owned() });
         }
+
         self.leases.retain(|lease| !ends(lease));
         if let (Some(holder), None) = (holder, ended_by) {
             self.undo_log.forget_job(holder);
@@ -607,6 +629,7 @@ impl HostRecord {
     fn note_command(&mut self, entry: &Entry) {
         let Entry::LeaseOrPause { tag, restored_since: None, replaces, .. } = entry else { return };
         let Some(command) = tag.command else { return };
+
         let lease_commands = self.leases.iter().filter_map(|lease| lease.tag.command);
         let pause_commands = self.pauses.iter().filter_map(|pause| pause.command);
         self.undo_log.note(command, replaces, lease_commands.chain(pause_commands).collect());

@@ -48,8 +48,7 @@ impl KnownTasks {
                 self.unclear.retain(|_, since| *since + RETENTION >= at);
             }
             OperationEvent::Answered { request_id, answer } => {
-                let sent = before.in_flight.get(request_id);
-                let guest = sent.and_then(|sent| sent.request.guest());
+                let guest = before.in_flight.get(request_id).and_then(|sent| sent.request.guest());
                 match answer {
                     RequestResult::Accepted { task: Some(upid) } => self.remember(at, upid),
                     RequestResult::Refused { .. } | RequestResult::Undelivered { .. } => {}
@@ -57,6 +56,7 @@ impl KnownTasks {
                     | RequestResult::Ambiguous { .. }
                     | RequestResult::Sent { .. } => return,
                 }
+
                 if let Some(guest) = guest {
                     self.unclear.remove(&guest.to_string());
                 }
@@ -68,6 +68,7 @@ impl KnownTasks {
                     self.unclear.remove(&guest.to_string());
                     self.settled.insert(guest.to_string(), (sent.requested_at, at));
                 }
+
                 self.settled.retain(|_, (_, until)| *until + RETENTION >= at);
             }
             OperationEvent::Ended { .. } => {}
@@ -80,6 +81,7 @@ impl KnownTasks {
         let began_after = |requested: &Timestamp| task.started + CLOCK_SKEW >= *requested;
         let began_within =
             |(from, until): &(Timestamp, Timestamp)| began_after(from) && task.started <= *until;
+
         self.by_upid.contains_key(&task.upid)
             || self.unclear.get(&guest).is_some_and(began_after)
             || self.settled.get(&guest).is_some_and(began_within)
@@ -99,6 +101,7 @@ impl KnownTasks {
             | TaskKind::Snapshot
             | TaskKind::Other => false,
         };
+
         task.starter == TaskStarter::Us
             && is_kind_that_spot_starts
             && task.started + MAX_TASK_AGE >= now
@@ -151,6 +154,7 @@ mod tests {
             at: at(0),
             by_configured_votes: false,
         };
+
         tasks.follow(at(0), &before, &intended);
         let before = before.after(&intended).unwrap();
         tasks.follow(at(1), &before, &OperationEvent::Answered { request_id: 1, answer });
@@ -160,19 +164,25 @@ mod tests {
     #[test]
     fn an_unrequested_task_of_the_token_belongs_to_another_instance() {
         let accepted = answered(RequestResult::Accepted { task: Some("UPID:a".into()) });
-        let strange =
+        let is_foreign =
             |tasks: &KnownTasks, task: ObservedTask| tasks.is_from_other_instance(&task, at(60));
-        assert!(!strange(&accepted, task("UPID:a", "100", 1)), "ours");
-        assert!(strange(&accepted, task("UPID:b", "100", 2)), "the same guest, and not our task");
-        assert!(strange(&accepted, task("UPID:c", "101", 2)));
+
+        assert!(!is_foreign(&accepted, task("UPID:a", "100", 1)), "ours");
+        assert!(
+            is_foreign(&accepted, task("UPID:b", "100", 2)),
+            "the same guest, and not our task"
+        );
+        assert!(is_foreign(&accepted, task("UPID:c", "101", 2)));
         let others = ObservedTask { starter: TaskStarter::Program, ..task("UPID:c", "101", 2) };
-        assert!(!strange(&accepted, others));
-        assert!(!strange(&accepted, task("UPID:c", "101", -600)), "long ago");
+        assert!(!is_foreign(&accepted, others));
+        assert!(!is_foreign(&accepted, task("UPID:c", "101", -600)), "long ago");
+
         let lost = answered(RequestResult::Ambiguous { sentence: "timed out".into() });
-        assert!(!strange(&lost, task("UPID:b", "100", 2)), "it may be ours");
+        assert!(!is_foreign(&lost, task("UPID:b", "100", 2)), "it may be ours");
         assert!(lost.may_be_ours(&task("UPID:b", "100", 2)), "for any requester");
         assert!(!accepted.may_be_ours(&task("UPID:b", "100", 2)));
-        assert!(strange(&lost, task("UPID:c", "101", 2)));
+        assert!(is_foreign(&lost, task("UPID:c", "101", 2)));
+
         // Its answer never came and it is settled; the next request for that guest was answered.
         let mut settled = KnownTasks::default();
         let before = Operation::begun(1, Move::PowerOff("host2".into()), at(0));
@@ -191,13 +201,16 @@ mod tests {
             (21, intended(2)),
             (22, OperationEvent::Answered { request_id: 2, answer: task_known }),
         ];
+
         events.into_iter().fold(before, |before, (second, event)| {
             settled.follow(at(second), &before, &event);
             before.after(&event).unwrap()
         });
-        assert!(!strange(&settled, task("UPID:b", "100", 2)), "it may be the unanswered one's");
-        assert!(strange(&settled, task("UPID:b", "100", 40)), "begun when that was over");
+
+        assert!(!is_foreign(&settled, task("UPID:b", "100", 2)), "it may be the unanswered one's");
+        assert!(is_foreign(&settled, task("UPID:b", "100", 40)), "begun when that was over");
+
         let refused = answered(RequestResult::Refused { sentence: "locked".into() });
-        assert!(strange(&refused, task("UPID:b", "100", 2)), "ours never began");
+        assert!(is_foreign(&refused, task("UPID:b", "100", 2)), "ours never began");
     }
 }

@@ -116,6 +116,7 @@ struct OldBlockTimes {
 /// The first versions, which kept `power_off_asked` with each host, did not store that pause.
 pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
+
     let keeps_shutdowns_as_pauses =
         !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":");
     if keeps_shutdowns_as_pauses {
@@ -124,6 +125,7 @@ pub fn read(text: &str) -> serde_json::Result<Ledger> {
             record.pauses.retain(|pause| pause.by != PausedBy::Shutdown);
         }
     }
+
     Ok(ledger)
 }
 
@@ -131,15 +133,18 @@ pub fn read(text: &str) -> serde_json::Result<Ledger> {
 pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     let mut value: Value = serde_json::from_str(text)?;
     let old = OldSnapshot::deserialize(&value)?;
+
     // This field kept its name but changed its meaning; all others are read as they are.
     if let Some(fields) = value.as_object_mut() {
         fields.remove("guests");
     }
     let mut ledger = Ledger::deserialize(value)?;
+
     let noted_at = old.noted_at.unwrap_or_default();
     for (host, old_host) in old.hosts {
         old_host.convert(ledger.host_mut(&host));
     }
+
     let mut commands: Vec<(Timestamp, Entry)> = Vec::new();
     for (host, by) in old.emptying {
         commands.push((noted_at, Entry::DrainRequested { host, by, command: None }));
@@ -153,11 +158,14 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     for (vmid, guest) in old.guests {
         commands.extend(guest.convert(&mut ledger, vmid));
     }
+
     for (at, entry) in commands {
         let written = ledger.write(at, &entry, &[]);
         debug_assert!(written.is_ok(), "what people asked is never out of order");
     }
+    // Writing the commands has overwritten this time.
     ledger.noted_at = old.noted_at;
+
     let block_times: BTreeMap<BlockKey, OldBlockTimes> = old.standing.into_iter().collect();
     for (key, sentence) in old.held {
         let times = block_times.get(&key);
@@ -166,6 +174,7 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
         let block = BlockRecord { since, reported_at, sentence, ..BlockRecord::default() };
         ledger.blocked.insert(key, block);
     }
+
     Ok(ledger)
 }
 
@@ -177,6 +186,7 @@ impl OldHost {
         {
             record.off = Some(OffRecord { at, by, gone: None, in_order: self.shut_without_quorum });
         }
+
         let failures = [
             (AttemptKind::Wake, self.failed_wakes, self.last_failed_wake),
             (AttemptKind::PowerOff, 1, self.last_failed_stop),
@@ -210,6 +220,7 @@ impl OldGuest {
         record.memory_bytes = self.memory_bytes;
         record.placed = self.placed;
         record.home = self.home.map(|host| Home { host, since: None });
+
         if self.failures > 0
             && let Some(at) = self.last_failure
         {
@@ -217,6 +228,7 @@ impl OldGuest {
                 Failure { times: self.failures, at, because: self.failed_because, to: None };
             record.failures.insert(AttemptKind::Guest, failure);
         }
+
         record.last = match (self.parked, self.back) {
             (Some(OldStop { kind, host, how, at, beside }), _) => {
                 record.kind = Some(kind);
@@ -227,6 +239,7 @@ impl OldGuest {
             }
             (None, None) => None,
         };
+
         let asked = self.asked.map(|OldRequest { host, until, by, at }| {
             (at, guest_lease(&host, vmid, &by, Some(until), LeaseOrigin::Requested))
         });
@@ -267,6 +280,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
             let Some(lease) = leases.iter().find(|lease| lease.guest == Some(*guest)) else {
                 return Vec::new();
             };
+
             let why = phrase!(CAUSES, "done/runs", guest, host = to);
             let ended = leases_ended(from, Some(*guest), why);
             vec![ended, guest_lease(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]

@@ -19,14 +19,16 @@ impl Ledger {
             (lease.guest, lease.by.as_str()) == (Some(guest), by)
                 && booked_from.is_none_or(|begins| lease.since == begins)
         };
+
         let source = self.host_mut(from);
         let list = if booked_from.is_some() { &mut source.bookings } else { &mut source.leases };
-        let mut moved = Vec::from_iter(list.extract_if(.., is_meant));
+        let mut moved: Vec<_> = list.extract_if(.., is_meant).collect();
         for lease in &mut moved {
             let first = lease.tag.asked_on.take().unwrap_or_else(|| from.clone());
             lease.tag.asked_on = (first != *to).then_some(first);
         }
         let undo_log = source.undo_log.clone();
+
         let target = self.host_mut(to);
         if booked_from.is_some() {
             target.bookings.extend(moved);

@@ -47,8 +47,12 @@ impl OffTimes {
     pub fn seconds_within(&self, span: Duration, now: Timestamp) -> u64 {
         let begin = now.checked_sub(span).unwrap_or(Timestamp::MIN);
         let open = self.since.map(|since| (since, now));
-        let periods = self.recent.iter().copied().chain(open);
-        periods.map(|(from, to)| seconds_between(from.max(begin), to.min(now))).sum()
+        self.recent
+            .iter()
+            .copied()
+            .chain(open)
+            .map(|(from, to)| seconds_between(from.max(begin), to.min(now)))
+            .sum()
     }
 
     /// The times at which the host came on, within the last [`RECENT`]. A short gap between two
@@ -65,6 +69,7 @@ impl OffTimes {
         let Some(since) = self.since.take().filter(|since| *since < at) else { return };
         self.seconds += seconds_between(since, at);
         self.recent.push_back((since, at));
+
         let old = at.checked_sub(RECENT).unwrap_or(Timestamp::MIN);
         while self.recent.front().is_some_and(|(_, to)| *to < old) {
             self.recent.pop_front();
@@ -85,6 +90,7 @@ impl Ledger {
                 Presence::Off => is_cluster_seen,
                 Presence::On | Presence::Lost | Presence::Unseen => false,
             };
+
             if presence != Presence::Unseen && self.watched {
                 record.off_times.counted_since.get_or_insert(at);
             }
@@ -126,10 +132,13 @@ mod tests {
     }
 
     fn started() -> Entry {
-        let version = "1".into();
-        let mode = "act".into();
-        let holder = "host1".into();
-        Entry::Started { version, mode, holder, term: 1, alive: None }
+        Entry::Started {
+            version: "1".into(),
+            mode: "act".into(),
+            holder: "host1".into(),
+            term: 1,
+            alive: None,
+        }
     }
 
     fn left(leaving: LeaveCause) -> Entry {
@@ -148,15 +157,22 @@ mod tests {
     }
 
     fn unseen() -> Entry {
-        let code = BlockCode::Unseen;
-        let sentence = String::new();
-        Entry::Blocked { code, host: None, guest: None, sentence, for_seconds: None }
+        Entry::Blocked {
+            code: BlockCode::Unseen,
+            host: None,
+            guest: None,
+            sentence: String::new(),
+            for_seconds: None,
+        }
     }
 
     fn seen() -> Entry {
-        let code = BlockCode::Unseen;
-        let sentence = String::new();
-        Entry::BlockLifted { code, host: None, guest: None, sentence }
+        Entry::BlockLifted {
+            code: BlockCode::Unseen,
+            host: None,
+            guest: None,
+            sentence: String::new(),
+        }
     }
 
     fn after(entries: &[(u64, Entry)]) -> Ledger {
@@ -167,26 +183,28 @@ mod tests {
         ledger
     }
 
-    fn rested(entries: &[(u64, Entry)], now: u64) -> u64 {
+    fn seconds_off(entries: &[(u64, Entry)], now: u64) -> u64 {
         after(entries).host(&"host3".into()).off_times.seconds(at(now))
     }
 
     #[test]
     fn off_time_runs_from_the_shutdown_to_the_return() {
         let story = [(0, started()), (10, came()), (100, left(LeaveCause::BySpot)), (400, came())];
-        assert_eq!(rested(&story[..2], 90), 0);
-        assert_eq!(rested(&story[..3], 250), 150, "it goes on");
-        assert_eq!(rested(&story, 9_000), 300, "it is over");
+        assert_eq!(seconds_off(&story[..2], 90), 0);
+        assert_eq!(seconds_off(&story[..3], 250), 150, "it goes on");
+        assert_eq!(seconds_off(&story, 9_000), 300, "it is over");
+
         let others = [(0, started()), (100, left(LeaveCause::ByOthers))];
-        assert_eq!(rested(&others, 200), 100);
+        assert_eq!(seconds_off(&others, 200), 100);
+
         let before = [(0, started()), (100, left(LeaveCause::BeforeFirstLook))];
-        assert_eq!(rested(&before, 200), 100);
+        assert_eq!(seconds_off(&before, 200), 100);
     }
 
     #[test]
     fn a_lost_host_has_no_off_time() {
         let story = [(0, started()), (10, came()), (100, left(LeaveCause::Vanished))];
-        assert_eq!(rested(&story, 9_000), 0);
+        assert_eq!(seconds_off(&story, 9_000), 0);
     }
 
     #[test]
@@ -198,8 +216,9 @@ mod tests {
             (5_000, started()),
             (5_050, came()),
         ];
-        assert_eq!(rested(&stopped[..3], 4_000), 100, "stopped");
-        assert_eq!(rested(&stopped, 9_000), 150);
+        assert_eq!(seconds_off(&stopped[..3], 4_000), 100, "stopped");
+        assert_eq!(seconds_off(&stopped, 9_000), 150);
+
         // The service was killed: it saw the host off until its last entry, and nothing after that
         // is known.
         let noted = Entry::ConfigVersion { version: 7 };
@@ -210,7 +229,7 @@ mod tests {
             (5_000, started()),
             (5_010, came()),
         ];
-        assert_eq!(rested(&killed, 9_000), 70);
+        assert_eq!(seconds_off(&killed, 9_000), 70);
     }
 
     #[test]
@@ -222,10 +241,11 @@ mod tests {
             (900, seen()),
             (950, came()),
         ];
-        assert_eq!(rested(&story, 9_000), 150);
+        assert_eq!(seconds_off(&story, 9_000), 150);
+
         // A start in the middle of it does not begin a period either.
         let again = [story[0].clone(), story[1].clone(), story[2].clone(), (300, started())];
-        assert_eq!(rested(&again, 800), 100);
+        assert_eq!(seconds_off(&again, 800), 100);
     }
 
     #[test]
@@ -237,14 +257,16 @@ mod tests {
             (90_000, stepped(89_000)),
             (90_050, came()),
         ];
-        assert_eq!(rested(&forward, 99_000), 50);
+        assert_eq!(seconds_off(&forward, 99_000), 50);
+
         let back = [
             (90_000, started()),
             (90_100, left(LeaveCause::BySpot)),
             (1_000, stepped(-89_000)),
             (1_050, came()),
         ];
-        assert_eq!(rested(&back, 99_000), 50);
+        assert_eq!(seconds_off(&back, 99_000), 50);
+
         // The clock has lost its time: it starts in the past and is corrected a moment later.
         let asleep = [
             (90_000, started()),
@@ -254,7 +276,7 @@ mod tests {
             (100_015, stepped(99_000)),
             (100_050, came()),
         ];
-        assert_eq!(rested(&asleep, 110_000), 100 + 35);
+        assert_eq!(seconds_off(&asleep, 110_000), 100 + 35);
     }
 
     #[test]
@@ -265,11 +287,13 @@ mod tests {
             story.push((n * day, left(LeaveCause::BySpot)));
             story.push((n * day + day / 2, came()));
         }
+
         let off_times = after(&story).host(&"host3".into()).off_times.clone();
         let now = at(20 * day);
         assert_eq!(off_times.seconds_within(DAY, now), day / 2);
         assert_eq!(off_times.seconds_within(RECENT, now), 7 * day / 2);
         assert_eq!(off_times.seconds(now), 20 * day / 2);
+
         let midway = at(19 * day + day / 4);
         assert_eq!(
             off_times.seconds_within(DAY / 4, midway),
@@ -296,6 +320,7 @@ mod tests {
             (2_400, came()),
         ];
         let whole = after(&story);
+
         for cut in 0..=story.len() {
             let (before, tail) = story.split_at(cut);
             let snapshot = serde_json::to_string(&after(before)).unwrap();
@@ -305,6 +330,7 @@ mod tests {
             }
             assert_eq!(ledger, whole, "cut at {cut}");
         }
+
         assert_eq!(whole.host(&"host3".into()).off_times.seconds(at(3_000)), 100 + 50 + 100 + 350);
     }
 }

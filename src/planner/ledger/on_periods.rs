@@ -57,6 +57,7 @@ impl OnPeriods {
             let began = period.until.filter(is_near)?;
             Some(next.from.duration_since(began).unsigned_abs())
         };
+
         let mut breaks: Vec<Duration> =
             self.0.iter().zip(self.0.iter().skip(1)).filter_map(break_between).collect();
         breaks.sort_unstable();
@@ -93,30 +94,32 @@ mod tests {
 
     #[test]
     fn a_lunch_break_is_expected_to_be_short_and_an_evening_long() {
-        let mut spells = OnPeriods::default();
+        let mut periods = OnPeriods::default();
         let mut expected = Vec::new();
         for day in 0..4 {
             for (from, until) in [(8, 12), (13, 18)] {
-                spells.begin(at(day, from));
-                spells.end(at(day, until));
+                periods.begin(at(day, from));
+                periods.end(at(day, until));
             }
             let hours =
-                |hour| spells.usual_break(at(day + 1, hour)).map(|length| length.as_secs() / 3600);
+                |hour| periods.usual_break(at(day + 1, hour)).map(|length| length.as_secs() / 3600);
             expected.push([hours(11), hours(19), hours(3)]);
         }
+
         let lunch = [Some(1), None, None];
         assert_eq!(expected, [[None; 3], [None; 3], lunch, [Some(1), Some(14), None]]);
     }
 
     #[test]
     fn only_a_boot_while_it_is_needed_counts_as_a_start() {
-        let mut spells = OnPeriods::default();
-        spells.host_came_up(at(0, 1));
-        spells.begin(at(0, 2));
-        spells.end(at(0, 3));
-        spells.host_came_up(at(0, 4));
-        spells.begin(at(0, 5));
-        spells.host_came_up(at(0, 6));
-        assert_eq!([at(0, 0), at(0, 7)].map(|since| spells.starts_since(since)), [1, 0]);
+        let mut periods = OnPeriods::default();
+        periods.host_came_up(at(0, 1));
+        periods.begin(at(0, 2));
+        periods.end(at(0, 3));
+        periods.host_came_up(at(0, 4));
+        periods.begin(at(0, 5));
+        periods.host_came_up(at(0, 6));
+
+        assert_eq!([at(0, 0), at(0, 7)].map(|since| periods.starts_since(since)), [1, 0]);
     }
 }

@@ -77,8 +77,9 @@ pub(super) fn one_or_many<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Paus
         Many(Vec<Pause>),
         One(Option<Pause>),
     }
+
     Ok(match Stored::deserialize(from)? {
         Stored::Many(pauses) => pauses,
-        Stored::One(pause) => Vec::from_iter(pause),
+        Stored::One(pause) => pause.into_iter().collect(),
     })
 }

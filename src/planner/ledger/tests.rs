@@ -16,8 +16,14 @@ use crate::detect::apply;
 
 const GUEST: Vmid = Vmid(202);
 
-fn notice(ledger: &Ledger, seen: &Observation) -> (Vec<Entry>, ()) {
-    (crate::detect::notice(None, ledger, seen).0, ())
+fn notice(ledger: &Ledger, seen: &Observation) -> Vec<Entry> {
+    crate::detect::notice(None, ledger, seen).0
+}
+
+fn apply_all(ledger: &mut Ledger, at: Timestamp, entries: &[Entry]) {
+    for entry in entries {
+        apply(ledger, at, entry).unwrap();
+    }
 }
 
 fn at(seconds: u64) -> Timestamp {
@@ -37,11 +43,14 @@ fn after(entries: &[(u64, Entry)]) -> Ledger {
 }
 
 fn left(leaving: LeaveCause) -> Entry {
-    let config_version = None;
-    let seconds = None;
-    let began = None;
-    let gone = None;
-    Entry::HostLeft { host: host3(), leaving, config_version, seconds, began, gone }
+    Entry::HostLeft {
+        host: host3(),
+        leaving,
+        config_version: None,
+        seconds: None,
+        began: None,
+        gone: None,
+    }
 }
 
 fn came() -> Entry {
@@ -69,10 +78,12 @@ fn ended(by: &str, guest: Option<Vmid>) -> Entry {
 
 /// host3 is up, its arrival is decided, and guest 202 runs there.
 fn at_work() -> Vec<(u64, Entry)> {
-    let why = String::new();
-    let by_others = false;
-    let host = Some(host3());
-    let back = Entry::GuestRunning { guest: GUEST, why, by_others, host };
+    let back = Entry::GuestRunning {
+        guest: GUEST,
+        why: String::new(),
+        by_others: false,
+        host: Some(host3()),
+    };
     vec![(0, came()), (1, up(BootCause::Woken, None)), (10, back)]
 }
 
@@ -80,14 +91,18 @@ fn at_work() -> Vec<(u64, Entry)> {
 fn leases_are_counted_by_holder_and_end_separately() {
     let held = |entries: &[(u64, Entry)]| {
         let ledger = after(entries);
-        let leases = ledger.host(&host3()).leases.iter();
-        let mut held: Vec<(String, Option<u32>)> =
-            leases.map(|lease| (lease.by.clone(), lease.guest.map(|guest| guest.0))).collect();
+        let mut held: Vec<(String, Option<u32>)> = ledger
+            .host(&host3())
+            .leases
+            .iter()
+            .map(|lease| (lease.by.clone(), lease.guest.map(|guest| guest.0)))
+            .collect();
         held.sort();
         // The independent count of the safety check agrees.
         assert_eq!(ledger.claims.any_in_force(&host3(), at(50), &[]), !held.is_empty());
         held
     };
+
     let all = vec![
         (1, lease("anna", None, 100)),
         (2, lease("bert", None, 100)),
@@ -97,12 +112,14 @@ fn leases_are_counted_by_holder_and_end_separately() {
     let named = |by: &str, guest| (by.to_owned(), guest);
     let anna = named("anna", None);
     let bert = named("bert", None);
-    let is_manual = named("by hand", None);
+    let manual = named("by hand", None);
     let for_guest = named("anna", Some(202));
-    assert_eq!(held(&all), [anna.clone(), for_guest.clone(), bert.clone(), is_manual.clone()]);
+
+    assert_eq!(held(&all), [anna.clone(), for_guest.clone(), bert.clone(), manual.clone()]);
+
     let without = |entry: Entry| held(&[all.clone(), vec![(5, entry)]].concat());
-    assert_eq!(without(ended("anna", None)), [for_guest.clone(), bert.clone(), is_manual.clone()]);
-    assert_eq!(without(ended("anna", Some(GUEST))), [anna.clone(), bert.clone(), is_manual]);
+    assert_eq!(without(ended("anna", None)), [for_guest.clone(), bert.clone(), manual.clone()]);
+    assert_eq!(without(ended("anna", Some(GUEST))), [anna.clone(), bert.clone(), manual]);
     assert_eq!(without(ended("by hand", None)), [anna, for_guest, bert]);
     let why = String::new();
     assert_eq!(
@@ -132,10 +149,13 @@ fn the_independent_count_keeps_leases_after_a_power_cut_and_drops_them_after_a_s
         let begins = [(1, lease("anna", None, 9000)), (10, left(LeaveCause::ByOthers))];
         after(&[&begins, then].concat()).claims.any_in_force(&host3(), at(8000), &[])
     };
+
     let outage = Entry::PowerWasOut { from: at(9), until: at(60) };
     assert!(stands(&[(70, outage), (71, up(BootCause::PowerBack, None))]));
+
     let ended = ended("anna", None);
     assert!(!stands(&[(70, ended), (71, up(BootCause::ByHand, Some(900)))]));
+
     // Anna asks again, for a shorter time.
     assert!(!stands(&[(70, lease("anna", None, 900)), (71, up(BootCause::Woken, None))]));
 }
@@ -148,6 +168,7 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
         let up = Entry::HostUp { host: host3(), booted: at(booted), how, until };
         let outage = Entry::PowerWasOut { from: at(4_000), until: at(5_000) };
         let ledger = after(&[(booted, came()), (booted + 1, up), (5_100, outage)]);
+
         assert_eq!(!ledger.host(&host3()).leases.is_empty(), stands, "{booted}");
         // The independent count of the safety check agrees.
         assert_eq!(ledger.claims.any_in_force(&host3(), at(6_000), &[]), stands, "{booted}");
@@ -156,19 +177,14 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
 
 #[test]
 fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
-    let parked = |how| {
-        let kind = GuestKind::Vm;
-        let host = host3();
-        let beside = BTreeSet::new();
-        Entry::GuestStopped {
-            guest: GUEST,
-            kind,
-            host,
-            how,
-            beside,
-            not_moved: None,
-            stays_off: false,
-        }
+    let stopped = |how| Entry::GuestStopped {
+        guest: GUEST,
+        kind: GuestKind::Vm,
+        host: host3(),
+        how,
+        beside: BTreeSet::new(),
+        not_moved: None,
+        stays_off: false,
     };
     let off = Entry::GuestLeftAlone { guest: GUEST, why: String::new() };
     let table = [
@@ -176,15 +192,16 @@ fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
         ("its host was powered off", vec![left(LeaveCause::BySpot)], true),
         ("its host vanished", vec![left(LeaveCause::Vanished)], true),
         ("its host was shut down by hand", vec![left(LeaveCause::ByOthers)], true),
-        ("spot stopped it", vec![parked(StopCause::ShutDown)], true),
+        ("spot stopped it", vec![stopped(StopCause::ShutDown)], true),
         (
             "spot saved it, and the host went",
-            vec![parked(StopCause::Hibernated), left(LeaveCause::BySpot)],
+            vec![stopped(StopCause::Hibernated), left(LeaveCause::BySpot)],
             true,
         ),
         ("stopped manually", vec![off.clone()], false),
         ("stopped manually before its host left", vec![off, left(LeaveCause::BySpot)], false),
     ];
+
     for (what, entries, runs_again) in table {
         let later = entries.into_iter().map(|entry| (100, entry));
         let ledger = after(&at_work().into_iter().chain(later).collect::<Vec<_>>());
@@ -204,6 +221,7 @@ fn shutdowns_around_an_outage_were_not_manual() {
         ]);
         ledger.host(&host3()).off.is_some_and(|off| off.is_manual())
     };
+
     assert_eq!([100, 900, 1_500, 1_700].map(is_manual), [true, false, false, true]);
 }
 
@@ -217,8 +235,10 @@ fn a_snapshot_is_read_back_unchanged() {
 #[test]
 fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
     use serde_json::json;
+
     let shut = after(&[at_work(), vec![(10, left(LeaveCause::ByOthers))]].concat());
     let pause = |by| json!({ "by": by, "since": at(10), "until": null });
+
     for (key, value, keeps_off, is_paused) in [
         ("power_off_asked", json!(null), true, false),
         ("pause", pause("by hand"), true, false),
@@ -230,10 +250,12 @@ fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
         host.remove("shutdown_ended");
         host.remove("pauses");
         host.insert(key.into(), value.clone());
+
         let converted = legacy::read(&then.to_string()).unwrap();
         let record = converted.host(&host3());
         let found = (record.manual_shutdown().is_some(), !record.pauses.is_empty());
         assert_eq!(found, (keeps_off, is_paused), "{key}: {value}");
+
         let again = legacy::read(&serde_json::to_string(&converted).unwrap()).unwrap();
         assert_eq!(again, converted, "it is converted only once");
     }
@@ -246,7 +268,7 @@ fn a_manual_shutdown_that_an_earlier_version_ended_stays_ended() {
     assert_eq!(after(&[at_work(), entries].concat()).host(&host3()).manual_shutdown(), None);
 }
 
-/// In production, a question is asked a moment after the look began.
+/// In production, a question is asked a moment after the observation began.
 #[test]
 fn votes_answered_in_the_same_turn_are_stored() {
     let moment = |millis| Moment {
@@ -254,39 +276,46 @@ fn votes_answered_in_the_same_turn_are_stored() {
         monotonic: Duration::from_millis(millis),
     };
     let mut seen = Observation::blank(moment(0));
-    (seen.quorate, seen.config_version) = (Some(true), Some(4));
+    seen.quorate = Some(true);
+    seen.config_version = Some(4);
     let file = ConfiguredVotes { hosts: [("host1".into(), 3)].into(), config_version: 4 };
     let answer = Ok(Answer::ConfiguredVotes(file));
     let asked = moment(7);
     seen.answers.insert(Question::ConfiguredVotes, StampedAnswer { asked, answer });
-    let noticed = notice(&Ledger::default(), &seen).0;
+
+    let noticed = notice(&Ledger::default(), &seen);
     let votes = [("host1".into(), 3)].into();
     assert!(noticed.contains(&Entry::VotesSeen { version: 4, votes }), "{noticed:?}");
+
     // After a change of the file, that answer is outdated.
-    (seen.at, seen.config_version) = (moment(60_000), Some(5));
-    let noticed = notice(&Ledger::default(), &seen).0;
+    seen.at = moment(60_000);
+    seen.config_version = Some(5);
+    let noticed = notice(&Ledger::default(), &seen);
     assert!(!noticed.iter().any(|entry| matches!(entry, Entry::VotesSeen { .. })), "{noticed:?}");
 }
 
-/// A look in which host3 is absent.
+/// An observation in which host3 is absent.
 fn absent(seconds: u64, quorate: bool) -> Observation {
     let monotonic = Duration::from_secs(seconds);
     let mut seen = Observation::blank(Moment { civil: at(seconds), monotonic });
-    (seen.quorate, seen.config_version) = (Some(quorate), Some(4));
+    seen.quorate = Some(quorate);
+    seen.config_version = Some(4);
     seen.clock = ClockState::Synchronised;
-    let look = ObservedHost {
+    let host = ObservedHost {
         reported: ReportedStatus::Offline,
         ..ObservedHost::plain("host3", Some(false))
     };
-    seen.hosts.insert(host3(), look);
+    seen.hosts.insert(host3(), host);
     seen
 }
 
-/// A look in which host3 is a member and reports its own uptime.
+/// An observation in which host3 is a member and reports its own uptime.
 fn present(seconds: u64, uptime_seconds: u64) -> Observation {
     let mut seen = absent(seconds, true);
-    let look = seen.hosts.get_mut(&host3()).unwrap();
-    (look.member, look.uptime_seconds) = (Some(true), Some(uptime_seconds));
+    let host = seen.hosts.get_mut(&host3()).unwrap();
+    host.member = Some(true);
+    host.uptime_seconds = Some(uptime_seconds);
+
     let readiness = Readiness {
         api: true,
         quorate: true,
@@ -302,11 +331,13 @@ fn present(seconds: u64, uptime_seconds: u64) -> Observation {
 }
 
 fn leavings(entries: &[Entry]) -> Vec<LeaveCause> {
-    let leaving = |entry: &Entry| {
-        let Entry::HostLeft { leaving, .. } = entry else { return None };
-        Some(*leaving)
-    };
-    entries.iter().filter_map(leaving).collect()
+    entries
+        .iter()
+        .filter_map(|entry| {
+            let Entry::HostLeft { leaving, .. } = entry else { return None };
+            Some(*leaving)
+        })
+        .collect()
 }
 
 /// host3 is ready, and its power-off is in flight.
@@ -316,6 +347,7 @@ fn asked_to_stop(answer: RequestResult) -> Ledger {
         OperationEvent::Intended { request_id: 1, request, at: at(10), by_configured_votes: false },
         OperationEvent::Answered { request_id: 1, answer },
     ];
+
     let purpose = Move::PowerOff(host3());
     let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None))];
     entries.push((2, Entry::HostReady { host: host3(), boot_seconds: None }));
@@ -328,7 +360,7 @@ fn asked_to_stop(answer: RequestResult) -> Ledger {
 fn only_packets_and_unsent_requests_are_settled_while_the_cluster_cannot_be_seen() {
     let blind = Observation::blank(Moment { civil: at(900), monotonic: Duration::from_secs(900) });
     let stopping = asked_to_stop(RequestResult::Accepted { task: None });
-    assert_eq!(notice(&stopping, &blind).0, []);
+    assert_eq!(notice(&stopping, &blind), []);
 
     // The answer was never stored, because the service stopped or its disk was full.
     let request = Request::Wake { host: host3(), targets: Vec::new(), step: None };
@@ -339,28 +371,30 @@ fn only_packets_and_unsent_requests_are_settled_while_the_cluster_cannot_be_seen
     let waking = after(&[(10, begun), (10, Entry::Progress { id: 1, event })]);
     let event = OperationEvent::Settled { request_id, outcome: Outcome::NeverBegan };
     let settled = [Entry::Progress { id: 1, event }];
-    assert_eq!(notice(&waking, &blind).0, settled);
+    assert_eq!(notice(&waking, &blind), settled);
 
     let unsent = asked_to_stop(RequestResult::Undelivered { sentence: "no route".into() });
-    assert_eq!(notice(&unsent, &blind).0, settled);
+    assert_eq!(notice(&unsent, &blind), settled);
 }
 
 #[test]
 fn without_quorum_no_orderly_shutdown_is_recorded() {
     let mut ledger = asked_to_stop(RequestResult::Accepted { task: None });
-    let noticed = notice(&ledger, &absent(20, false)).0;
+
+    let noticed = notice(&ledger, &absent(20, false));
     assert_eq!(leavings(&noticed), [LeaveCause::Vanished]);
-    noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(20), entry).unwrap()));
+    apply_all(&mut ledger, at(20), &noticed);
     // It may be up on the other side of a partition: the power-off stays in flight.
     assert_eq!(ledger.in_flight().count(), 1, "{noticed:?}");
     assert_eq!(ledger.host(&host3()).presence(), Presence::Lost);
+
     // The majority sees it gone: it went off as requested.
-    let noticed = notice(&ledger, &absent(30, true)).0;
+    let noticed = notice(&ledger, &absent(30, true));
     assert_eq!(leavings(&noticed), [LeaveCause::BySpot]);
-    noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(30), entry).unwrap()));
+    apply_all(&mut ledger, at(30), &noticed);
     assert_eq!(ledger.in_flight().count(), 0);
     assert_eq!(ledger.host(&host3()).presence(), Presence::Off);
-    assert_eq!(notice(&ledger, &absent(40, true)).0, []);
+    assert_eq!(notice(&ledger, &absent(40, true)), []);
 }
 
 /// The disk stalled, so the request was never sent; then the power failed.
@@ -368,21 +402,21 @@ fn without_quorum_no_orderly_shutdown_is_recorded() {
 fn a_host_lost_before_its_power_off_was_sent_counts_as_lost() {
     let ledger =
         asked_to_stop(RequestResult::Undelivered { sentence: "the disk stood still".into() });
-    assert_eq!(leavings(&notice(&ledger, &absent(20, true)).0), [LeaveCause::Vanished]);
+    assert_eq!(leavings(&notice(&ledger, &absent(20, true))), [LeaveCause::Vanished]);
 }
 
 fn task(
-    who: TaskStarter,
-    what: TaskKind,
+    starter: TaskStarter,
+    kind: TaskKind,
     guest: Option<Vmid>,
     started: u64,
     ended: Option<u64>,
 ) -> ObservedTask {
     ObservedTask {
-        upid: format!("UPID:host3:{who:?}:{what:?}:{started}"),
+        upid: format!("UPID:host3:{starter:?}:{kind:?}:{started}"),
         host: host3(),
-        starter: who,
-        kind: what,
+        starter,
+        kind,
         guest,
         ha: false,
         label: String::new(),
@@ -395,13 +429,13 @@ fn task(
 #[test]
 fn a_manual_shutdown_is_recognised_by_the_hosts_tasks() {
     let ledger = after(&at_work());
-    for (who, what, expected) in [
+    for (starter, kind, expected) in [
         (TaskStarter::System, TaskKind::StopAll, LeaveCause::ByOthers),
         (TaskStarter::Person, TaskKind::Other, LeaveCause::Vanished),
     ] {
         let mut seen = absent(1_020, true);
-        seen.tasks.push(task(who, what, None, 1_015, None));
-        assert_eq!(leavings(&notice(&ledger, &seen).0), [expected], "{what:?}");
+        seen.tasks.push(task(starter, kind, None, 1_015, None));
+        assert_eq!(leavings(&notice(&ledger, &seen)), [expected], "{kind:?}");
     }
 }
 
@@ -426,13 +460,16 @@ fn a_guest_that_was_stopped_manually_stays_off() {
             true,
         ),
     ];
+
     for (who, tasks, runs_again) in table {
         let mut ledger = after(&at_work());
         let mut seen = present(600, 600);
         *seen.tasks = tasks;
         seen.guests.insert(GUEST, vm(RunState::Stopped));
-        let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(600), entry).unwrap()));
+
+        let noticed = notice(&ledger, &seen);
+        apply_all(&mut ledger, at(600), &noticed);
+
         assert!(ledger.guests[&GUEST].runs().is_none(), "{who}: {noticed:?}");
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{who}: {noticed:?}");
     }
@@ -454,8 +491,10 @@ fn a_guest_that_was_restarted_before_its_host_was_lost_runs_again() {
                 Some(908),
             ));
         }
-        let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(1_020), entry).unwrap()));
+
+        let noticed = notice(&ledger, &seen);
+        apply_all(&mut ledger, at(1_020), &noticed);
+
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{restarted}: {noticed:?}");
     }
 }
@@ -481,22 +520,24 @@ fn a_guest_that_is_started_again_right_after_its_shutdown_was_started_manually()
         },
         OperationEvent::Answered { request_id: 1, answer },
     ];
+
     let mut entries = at_work();
     let because = String::new();
     entries.push((500, Entry::Begun { id: 1, purpose: Move::Drain(host), because }));
     entries.extend(events.map(|event| (500, Entry::Progress { id: 1, event })));
+
     let mut seen = present(520, 520);
     *seen.tasks =
         vec![ours, task(TaskStarter::Person, TaskKind::Start, Some(GUEST), 516, Some(518))];
-    let look = ObservedGuest { uptime_seconds: Some(3), ..vm(RunState::Running) };
-    seen.guests.insert(GUEST, look);
-    // The first look concludes that it stopped, the second that it was started.
+    let guest = ObservedGuest { uptime_seconds: Some(3), ..vm(RunState::Running) };
+    seen.guests.insert(GUEST, guest);
+
+    // The first observation concludes that it stopped, the second that it was started.
     let mut ledger = after(&entries);
-    notice(&ledger, &seen)
-        .0
-        .iter()
-        .for_each(|entry| drop(apply(&mut ledger, at(520), entry).unwrap()));
-    let noticed = notice(&ledger, &seen).0;
+    let noticed = notice(&ledger, &seen);
+    apply_all(&mut ledger, at(520), &noticed);
+    let noticed = notice(&ledger, &seen);
+
     let back = |entry: &Entry| matches!(entry, Entry::GuestRunning { by_others: true, .. });
     assert!(noticed.iter().any(back), "{noticed:?}");
 }
@@ -518,12 +559,14 @@ fn a_request_without_an_answer_claims_no_later_task_of_its_guest() {
         (30, OperationEvent::Answered { request_id: 1, answer }),
         (40, OperationEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
     ];
+
     let purpose = Move::Place(GUEST, host3());
     let mut entries = vec![(20, Entry::Begun { id: 1, purpose, because: String::new() })];
     entries.extend(events.map(|(at, event)| (at, Entry::Progress { id: 1, event })));
     let ledger = after(&entries);
-    let ours = |what, started| {
-        let task = task(TaskStarter::Program, what, Some(GUEST), started, Some(started + 3));
+
+    let ours = |kind, started| {
+        let task = task(TaskStarter::Program, kind, Some(GUEST), started, Some(started + 3));
         ledger.tasks.may_be_ours(&task)
     };
     assert!(ours(TaskKind::Start, 21));
@@ -546,9 +589,12 @@ fn failed_migration(
     lock: Option<&str>,
     more: Vec<(u64, Entry)>,
 ) -> (Ledger, Observation) {
-    let why = String::new();
-    let on = Some("host1".into());
-    let runs = Entry::GuestRunning { guest: GUEST, why, by_others: false, host: on };
+    let runs = Entry::GuestRunning {
+        guest: GUEST,
+        why: String::new(),
+        by_others: false,
+        host: Some("host1".into()),
+    };
     let request = Request::Migrate {
         guest: GUEST,
         kind: GuestKind::Vm,
@@ -559,8 +605,10 @@ fn failed_migration(
         bandwidth: None,
         timeout_seconds: None,
     };
+
     let mut migration = task(TaskStarter::Us, TaskKind::Migrate, Some(GUEST), 100, Some(150));
-    (migration.host, migration.exit_status) = ("host1".into(), Some("migration aborted".into()));
+    migration.host = "host1".into();
+    migration.exit_status = Some("migration aborted".into());
     let answer = RequestResult::Accepted { task: Some(migration.upid.clone()) };
     let events = [
         OperationEvent::Intended {
@@ -571,6 +619,7 @@ fn failed_migration(
         },
         OperationEvent::Answered { request_id: 1, answer },
     ];
+
     let purpose = Move::Place(GUEST, host3());
     let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None)), (10, runs)];
     entries.push((100, Entry::Begun { id: 1, purpose, because: String::new() }));
@@ -580,14 +629,14 @@ fn failed_migration(
     let mut seen = present(now, now);
     seen.tasks.push(migration);
     let lock = lock.map(str::to_owned);
-    let look = ObservedGuest { host: host.into(), lock: lock.clone(), ..vm(RunState::Stopped) };
-    let kind = look.kind;
-    let status = look.status.clone();
+    let guest = ObservedGuest { host: host.into(), lock: lock.clone(), ..vm(RunState::Stopped) };
+    let kind = guest.kind;
+    let status = guest.status.clone();
     let live = LiveGuest { kind, status, memory_bytes: None, lock, template: false };
     let answer = Ok(Answer::LiveGuests([(GUEST, live)].into()));
     seen.answers
         .insert(Question::LiveGuests(host.into()), StampedAnswer { asked: seen.at, answer });
-    seen.guests.insert(GUEST, look);
+    seen.guests.insert(GUEST, guest);
     (after(&entries), seen)
 }
 
@@ -597,8 +646,9 @@ fn a_death_on_arrival_counts_against_a_host_that_stayed_up() {
     let cut = vec![(110, left(LeaveCause::Vanished)), (200, came())];
     for (more, barred_until) in [(vec![], Some(at(300 + 3600))), (cut, None)] {
         let (mut ledger, seen) = failed_migration(300, "host3", None, more);
-        let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(300), entry).unwrap()));
+        let noticed = notice(&ledger, &seen);
+        apply_all(&mut ledger, at(300), &noticed);
+
         assert!(ledger.guest(GUEST).should_run(), "{noticed:?}");
         let died = ledger.host(&host3()).failure(AttemptKind::Arrival);
         assert_eq!(died.map(|died| died.until(AttemptKind::Arrival)), barred_until, "{noticed:?}");
@@ -610,8 +660,8 @@ fn a_death_on_arrival_counts_against_a_host_that_stayed_up() {
 fn a_migration_that_leaves_its_lock_behind_is_settled_with_its_task() {
     for (now, settled) in [(152, false), (160, true)] {
         let (mut ledger, seen) = failed_migration(now, "host1", Some("migrate"), vec![]);
-        let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(now), entry).unwrap()));
+        let noticed = notice(&ledger, &seen);
+        apply_all(&mut ledger, at(now), &noticed);
         assert_eq!(ledger.in_flight().count() == 0, settled, "{now}: {noticed:?}");
     }
 }
@@ -625,5 +675,6 @@ fn a_correction_of_the_clock_also_moves_a_drain_that_waits_behind_a_freeze() {
         (3710, Entry::Frozen { host: host3(), by, keeps_drain: true }),
         (120, Entry::ClockCorrected { correction }),
     ]);
+
     assert_eq!(ledger.host(&host3()).drained().map(|drain| drain.since), Some(at(100)));
 }

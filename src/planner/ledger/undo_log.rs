@@ -51,8 +51,11 @@ impl UndoLog {
     }
 
     pub fn replaced_by(&self, command: CommandNumber) -> Replaced {
-        let record = self.0.iter().find(|(number, _)| *number == command);
-        record.map(|(_, replaced)| replaced.clone()).unwrap_or_default()
+        self.0
+            .iter()
+            .find(|(number, _)| *number == command)
+            .map(|(_, replaced)| replaced.clone())
+            .unwrap_or_default()
     }
 
     /// Notes what `command` replaced. A record is kept only if its command is still `in_force`, or
@@ -67,6 +70,7 @@ impl UndoLog {
         if !replaced.is_empty() {
             self.0.push((command, replaced.clone()));
         }
+
         // Newest first, so that chains are followed: if C replaced B and B replaced A, undoing C
         // brings back B, whose undo needs its record of A.
         for (number, replaced) in self.0.iter().rev() {
@@ -74,6 +78,7 @@ impl UndoLog {
                 in_force.extend(replaced.commands());
             }
         }
+
         self.0.retain(|(number, _)| in_force.contains(number));
         self.0.drain(..self.0.len().saturating_sub(UNDO_STEPS));
     }

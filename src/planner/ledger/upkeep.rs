@@ -77,6 +77,7 @@ impl HostHealth {
     #[must_use]
     pub fn updated_by(&self, seen: &Observation, host: &HostName) -> HostHealth {
         let mut health = self.clone();
+
         if let Some(Answer::Pools(observed)) = seen.last_answer(&Question::Pools(host.clone())) {
             for pool in health.pools.values_mut() {
                 pool.running = None;
@@ -89,11 +90,13 @@ impl HostHealth {
                 }
             }
         }
+
         let answer = seen.last_answer(&Question::Certificates(host.clone()));
         if let Some(Answer::Certificates { certificates, zone }) = answer {
             health.certificates.clone_from(certificates);
             health.zone = health.has_chores().then(|| zone.clone());
         }
+
         health
     }
 
@@ -103,8 +106,7 @@ impl HostHealth {
 
     /// Each pool with a running scan, its kind and its beginning.
     pub fn running_scans(&self) -> impl Iterator<Item = (&str, ScanKind, Timestamp)> {
-        let pools = self.pools.iter();
-        pools.filter_map(|(name, pool)| {
+        self.pools.iter().filter_map(|(name, pool)| {
             pool.running.map(|(kind, since)| (name.as_str(), kind, since))
         })
     }
@@ -117,6 +119,7 @@ impl HostHealth {
         let last_scrub =
             |health: &HostHealth| health.pools.values().filter_map(|pool| pool.scrubbed).max();
         let is_new = |new: &Certificate| before.certificates.iter().all(|old| old.ends != new.ends);
+
         match chore {
             Chore::Scrub => last_scrub(self) > last_scrub(before),
             Chore::Renewal => self.certificates.iter().any(is_new),
@@ -133,14 +136,15 @@ impl PoolRecord {
             scrubbed: known.and_then(|known| known.scrubbed),
             running: None,
         };
+
         match pool.scan {
             PoolScan::Idle => {}
             PoolScan::Scrubbed(at) => record.scrubbed = Some(at),
             PoolScan::Running { kind, since } => {
-                let same_scan = known
+                let known_start = known
                     .and_then(|known| known.running)
-                    .filter(|(known_kind, _)| *known_kind == kind);
-                let known_start = same_scan.map(|(_, at)| at);
+                    .filter(|(known_kind, _)| *known_kind == kind)
+                    .map(|(_, at)| at);
                 let shown_start = since.filter(|at| *at <= now);
                 let since = match kind {
                     ScanKind::Scrub | ScanKind::Expansion | ScanKind::Removal => {
@@ -153,6 +157,7 @@ impl PoolRecord {
                 record.running = Some((kind, since.unwrap_or(now)));
             }
         }
+
         record
     }
 }
@@ -166,11 +171,13 @@ mod tests {
         let day = |number: i64| Timestamp::from_second(number * 86_400).unwrap();
         let resilver = |since| PoolScan::Running { kind: ScanKind::Resilver, since: Some(since) };
         let pool = |scan| ZfsPool { healthy: true, suspended: false, scan };
+
         let mut record = PoolRecord::of(&pool(PoolScan::Scrubbed(day(1))), None, day(2));
         for number in [3, 4] {
             record = PoolRecord::of(&pool(resilver(day(number))), Some(&record), day(number));
         }
         assert_eq!(record.running, Some((ScanKind::Resilver, day(3))));
+
         record = PoolRecord::of(&pool(PoolScan::Idle), Some(&record), day(5));
         assert_eq!(
             (record.scrubbed, record.first_seen, record.running),

@@ -52,6 +52,7 @@ impl Uses {
                 if let Some(sending) = sending {
                     self.sending.insert(*guest, *sending);
                 }
+
                 // The guest turns out to send all the time, so its real use ended when sending
                 // became the only sign of it.
                 if let (Some(since), Some(Sending::Constant)) = (alone_since, sending) {

@@ -48,8 +48,10 @@ impl Voters {
             }
         }
         self.starts.retain(|(_, started)| at < *started + RETENTION);
+
         let since = |host: &HostName| self.called.get(host).copied().unwrap_or(at);
         self.called = called.iter().map(|host| (host.clone(), since(host))).collect();
+
         for former_voter in self.hosts.difference(hosts) {
             self.passed.insert(former_voter.clone(), at);
         }

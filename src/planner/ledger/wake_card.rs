@@ -60,6 +60,7 @@ fn state_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Option<WolState>,
         State(Option<WolState>),
         Enabled(bool),
     }
+
     Ok(match Stored::deserialize(from)? {
         Stored::State(state) => state,
         Stored::Enabled(enabled) => enabled.then_some(WolState::Armed),
@@ -87,7 +88,8 @@ mod tests {
             card.seen("eno1", woke_with);
             card.host_left();
             card.host_woke();
-            let found = Vec::from_iter(all.into_iter().filter(|wol| card.is_setback(*wol)));
+
+            let found: Vec<_> = all.into_iter().filter(|wol| card.is_setback(*wol)).collect();
             assert_eq!(found, setbacks, "{woke_with:?}");
         }
     }
@@ -97,6 +99,7 @@ mod tests {
         let stored = r#"{"wol":"disarmed","armed_at_power_off":false,"armed_for_last_wake":true}"#;
         let card: WakeCardRecord = serde_json::from_str(stored).unwrap();
         assert!(card.is_setback(card.wol));
+
         let again = serde_json::to_string(&card).unwrap();
         assert_eq!(serde_json::from_str::<WakeCardRecord>(&again).unwrap(), card);
     }

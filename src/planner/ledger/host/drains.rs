@@ -36,8 +36,10 @@ pub enum HostHold {
 
 impl HostRecord {
     pub fn drained(&self) -> Option<&HoldRecord> {
-        let mut holds = self.hold.iter().chain(&self.drain_during_freeze);
-        holds.find(|hold| hold.what == HostHold::Drained)
+        self.hold
+            .iter()
+            .chain(&self.drain_during_freeze)
+            .find(|hold| hold.what == HostHold::Drained)
     }
 
     pub fn frozen(&self) -> Option<&HoldRecord> {
@@ -71,6 +73,7 @@ impl HostRecord {
             self.set_holds(self.frozen().cloned(), Some(drain));
             self.drains.clear();
         }
+
         if let Some(number) = command {
             self.drains.push(DrainCommand { by: by.to_owned(), number });
         }
@@ -108,6 +111,7 @@ impl HostRecord {
         if drain.is_none() {
             self.drains.clear();
         }
+
         if freeze.is_some() {
             self.hold = freeze;
             self.drain_during_freeze = drain;
