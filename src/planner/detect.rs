@@ -80,6 +80,7 @@ pub fn changes(
 ) -> Vec<Entry> {
     let (mut noticed, ledger) = notice(policy, ledger, seen);
     let Some(policy) = policy else { return noticed };
+
     let mut after_moves;
     let mut facts = Facts::new(policy, seen, &ledger, now);
     // Requests move first, so that they begin and end on the host that holds them now.
@@ -92,12 +93,14 @@ pub fn changes(
         facts = Facts::new(policy, seen, &after_moves, now);
         noticed.extend(moves);
     }
+
     let facts = &facts;
     let with_trusted_clock = |changes: fn(&Facts<'_>) -> Vec<Entry>| {
         if facts.is_clock_in_doubt() { Vec::new() } else { changes(facts) }
     };
     let idle = with_trusted_clock(idle::over);
     end_now(ends, &idle, now);
+
     let consequences = [
         signal::changed_conditions(facts),
         // Endings are written first, because one entry ends all leases of a holder and would also
@@ -117,6 +120,7 @@ pub fn changes(
         proofs::cards_changed(facts),
         with_trusted_clock(upkeep::changes),
     ];
+
     noticed.into_iter().chain(consequences.into_iter().flatten()).collect()
 }
 
@@ -137,6 +141,7 @@ pub fn notice<'a>(
         detector.note_without_cluster_status();
         return (detector.entries, detector.ledger);
     }
+
     // The order matters, because each step reads what the earlier ones have noted. For example, an
     // operation can end only after its requests are settled.
     detector.note_votes();
@@ -154,13 +159,19 @@ pub fn notice<'a>(
     detector.note_other_instances();
     detector.settle_requests(|_| true);
     detector.end_operations(|_| true);
+
     (detector.entries, detector.ledger)
 }
 
 /// The questions whose answers show the outcome of the hooks and requests in flight.
 pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
-    let hooks = ledger.hosts.values().filter_map(|record| record.hooks.running.clone());
-    let mut questions: BTreeSet<Question> = hooks.map(Question::Hook).collect();
+    let mut questions: BTreeSet<Question> = ledger
+        .hosts
+        .values()
+        .filter_map(|record| record.hooks.running.clone())
+        .map(Question::Hook)
+        .collect();
+
     for (_, _, sent) in ledger.in_flight() {
         match &sent.request {
             Request::Migrate { from: host, .. }
@@ -180,6 +191,7 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
             Request::Wake { .. } => {}
         }
     }
+
     questions
 }
 
@@ -209,6 +221,7 @@ fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Questi
             | RequestResult::Undelivered { .. },
         ) => {}
     }
+
     if let Some(upid) = outcome::task_without_cause(pending) {
         questions.push(Question::TaskReason(upid));
     }
@@ -217,6 +230,7 @@ fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Questi
     {
         questions.push(Question::Task(migration.upid.clone()));
     }
+
     questions
 }
 
@@ -224,12 +238,17 @@ fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Questi
 /// may not show the latest starts, stops and moves in the journal yet. The previous service had
 /// asked the hosts directly, but its answers are lost, so those hosts are asked again.
 pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Question> {
-    let hosts = ledger.guests.values().filter_map(|record| {
-        let host = &record.last.as_ref()?.host;
-        let changed = record.last_event_at().max(record.arrived())?;
-        (now < changed + REPORT_KEPT_FOR && ledger.host(host).member).then_some(host)
-    });
-    hosts.cloned().map(Question::LiveGuests).collect()
+    ledger
+        .guests
+        .values()
+        .filter_map(|record| {
+            let host = &record.last.as_ref()?.host;
+            let changed = record.last_event_at().max(record.arrived())?;
+            (now < changed + REPORT_KEPT_FOR && ledger.host(host).member).then_some(host)
+        })
+        .cloned()
+        .map(Question::LiveGuests)
+        .collect()
 }
 
 /// The question that asks a guest's host directly for its guests, if PVE's cluster-wide report
@@ -237,6 +256,7 @@ pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Ques
 fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Option<Question> {
     let request = &pending.sent.request;
     let guest = pending.seen.guests.get(&request.guest()?)?;
+
     let has_arrived = guest.host != *runs_on;
     let state_on_target_is_unclear =
         has_arrived && (!guest.status.may_run() || outcome::only_target_can_tell(pending));
@@ -246,6 +266,7 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
     } else {
         outcome::task_has_ended(pending) || outcome::task_is_absent(pending)
     };
+
     (guest.status == RunState::Unknown || state_on_target_is_unclear || report_is_late)
         .then(|| Question::LiveGuests(guest.host.clone()))
 }
@@ -253,9 +274,10 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
 /// The progress of a migration, read now and then. It is for display only.
 fn progress_question(sent: &InFlight, upid: &str, seen: &Observation) -> Option<Question> {
     let question = Question::TaskProgress(upid.to_owned());
-    let known = seen.answers.get(&question);
-    let is_fresh =
-        known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_READ_INTERVAL);
+    let is_fresh = seen
+        .answers
+        .get(&question)
+        .is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_READ_INTERVAL);
     (sent.request.migrates() && !is_fresh).then_some(question)
 }
 
@@ -315,6 +337,7 @@ impl ChangeDetector<'_> {
                 self.note_host(host, observed);
             }
         }
+
         self.settle_requests(|sent| {
             sent.was_refused() || matches!(sent.request, Request::Wake { .. })
         });
@@ -331,6 +354,7 @@ impl ChangeDetector<'_> {
                 (operation.id, operation.purpose.clone(), request_id, sent.clone())
             })
             .collect();
+
         for (id, purpose, request_id, sent) in in_flight {
             if let Some(outcome) = outcome(self.pending_request(&sent)) {
                 self.note_outcome(id, &purpose, request_id, &sent, &outcome);
@@ -352,8 +376,10 @@ impl ChangeDetector<'_> {
         {
             self.note(Entry::PowerOffFailed { host: host.clone(), sentence: sentence.clone() });
         }
+
         let event = OperationEvent::Settled { request_id, outcome: outcome.clone() };
         self.note(Entry::Progress { id, event });
+
         if *outcome == Outcome::Effective {
             self.note_success(purpose, sent);
         } else {
@@ -378,6 +404,7 @@ impl ChangeDetector<'_> {
             })
             .map(|operation| (operation.id, operation.purpose.clone()))
             .collect();
+
         for (id, purpose) in open {
             if let Some(because) = why_fulfilled(&purpose, &self.ledger, self.seen) {
                 let event = OperationEvent::Ended { stage: OperationStage::Done, because };

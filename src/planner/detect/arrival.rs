@@ -38,6 +38,7 @@ pub(super) fn consequences(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
     if entries.is_empty() {
         entries.extend(others.into_iter().flat_map(|host| entries_for_boot(facts, host)));
     }
+
     entries.extend(noticed.iter().filter_map(|entry| lease_of_started_guest(facts, entry)));
     entries
 }
@@ -103,6 +104,7 @@ fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Tim
     if facts.seen.is_machine(host) {
         return false;
     }
+
     let booted_after_loss = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
     let was_off_for_long = !booted_within_reboot_time(facts, host, off, booted);
     let looks_like_outage =
@@ -110,6 +112,7 @@ fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Tim
     if !looks_like_outage {
         return false;
     }
+
     let others_had_power = failed_alone(facts, host, off) || led_to_a_reset(facts, off);
     !others_had_power
 }
@@ -127,19 +130,22 @@ fn led_to_a_reset(facts: &Facts<'_>, off: OffRecord) -> bool {
 
 /// The crash of one host is no outage: another host of the cluster ran on, and none failed with it.
 fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
-    let cluster = facts.seen.hosts.iter().filter(|(other, _)| !facts.seen.is_machine(other));
-    let mut others = cluster.filter(|(other, _)| *other != host);
+    let mut others = facts
+        .seen
+        .hosts
+        .iter()
+        .filter(|(other, _)| !facts.seen.is_machine(other) && *other != host);
     let another_ran_on = others.clone().any(|(other, observed)| {
         let record = facts.ledger.host(other);
         let up_since = observed.up_since(facts.now).max(record.booted);
         record.member && record.booted.is_some() && up_since < Some(off.at)
     });
     let another_failed_too = others.any(|(other, _)| {
-        let other_off = facts.ledger.host(other).off;
-        other_off.is_some_and(|other_off| {
+        facts.ledger.host(other).off.is_some_and(|other_off| {
             other_off.is_unwanted() && in_same_outage(other_off.at, off.at)
         })
     });
+
     off.by != LeaveCause::OnBattery && another_ran_on && !another_failed_too
 }
 
@@ -172,9 +178,11 @@ fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(settings) = facts.policy.host(host) else {
         return vec![host_up(host, booted, BootCause::Found, None)];
     };
+
     let record = facts.ledger.host(host);
     let lease = manual_lease(record, settings, booted);
     let lease_end = lease.map(|lease| booted + lease);
+
     match judge_arrival(facts, host, booted) {
         None => Vec::new(),
         Some(Arrival::Found) => {
@@ -198,6 +206,7 @@ fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
             let mut entries =
                 end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
             entries.push(host_up(host, booted, cause, lease_end));
+
             // The power button ends the pause of a `spot down` that named no end.
             if cause == BootCause::ByHand && lease.is_some() {
                 let why = "it was switched on manually";
@@ -214,9 +223,11 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     let record = facts.ledger.host(host);
     let Some(off) = record.off else { return Some(Arrival::Found) };
     let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
-    let mut power_returns =
-        outage::mains_returned(facts, host).into_iter().chain(facts.ledger.power_back);
-    let power_came_back = power_returns.any(|back| in_same_outage(back, booted));
+    let power_came_back = outage::mains_returned(facts, host)
+        .into_iter()
+        .chain(facts.ledger.power_back)
+        .any(|back| in_same_outage(back, booted));
+
     Some(if booted + BOOT_MARGIN < off.at {
         Arrival::NeverOff
     } else if watchdog::has_reset(facts, host, booted) {
@@ -250,14 +261,21 @@ fn booted_within_reboot_time(
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
     // A host that booted before its plug was restored was given its power by somebody else.
     let restored = record.plug_restored.filter(|at| *at <= booted + BOOT_MARGIN);
-    let mut wakes = record.last_wake_packet.into_iter().chain(restored);
-    wakes.any(|at| at >= off.at && booted <= at + WAKE_EXPLAINS_BOOT_FOR)
+    record
+        .last_wake_packet
+        .into_iter()
+        .chain(restored)
+        .any(|at| at >= off.at && booted <= at + WAKE_EXPLAINS_BOOT_FOR)
 }
 
 /// An always-on host that went off or came up at the same time may still report an outage.
 fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
-    let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
-    always_on.any(|(witness, _)| may_report_outage(facts, witness, off))
+    facts
+        .policy
+        .hosts()
+        .iter()
+        .filter(|(_, host)| host.tier == Tier::Low)
+        .any(|(witness, _)| may_report_outage(facts, witness, off))
 }
 
 /// Whether the always-on host `witness` may yet show that an outage took another host `off`.
@@ -269,6 +287,7 @@ fn may_report_outage(facts: &Facts<'_>, witness: &HostName, off: OffRecord) -> b
     if has_no_uptime && record.member && !facts.seen.is_machine(witness) {
         return true;
     }
+
     let Some(witness_off) = record.off else { return false };
     // The witness may still be booting: the first host that is back finds the slower ones lost.
     let was_just_missed =
@@ -276,6 +295,7 @@ fn may_report_outage(facts: &Facts<'_>, witness: &HostName, off: OffRecord) -> b
     if witness_off.is_unwanted() && was_just_missed {
         return true;
     }
+
     // The witness is back but its boot is not judged yet, or both hosts went off together.
     record.member || in_same_outage(witness_off.at, off.at)
 }
@@ -298,19 +318,25 @@ fn end_earlier_leases(
     host: &HostName,
     ends: impl Fn(&Lease) -> bool,
 ) -> Vec<Entry> {
-    let leases = Vec::from_iter(&facts.ledger.host(host).leases);
+    let leases: Vec<_> = facts.ledger.host(host).leases.iter().collect();
     let is_over =
         |lease: &Lease| lease::ended_by_manual_shutdown(facts, host, lease) && ends(lease);
-    let over = lease::ended(&leases, &is_over);
-    let why = || phrase!(REASONS, "over/shut", host);
-    over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
+
+    lease::ended(&leases, &is_over)
+        .map(|lease| {
+            let why = phrase!(REASONS, "over/shut", host);
+            lease.ended(host, why, Some(BY_HAND.to_owned()))
+        })
+        .collect()
 }
 
 /// Whether a person has only restarted a guest: its previous run ended so recently that the host
 /// would still be staying on for that run.
 fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let earlier = guest.record.continued_run();
-    earlier.is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))
+    guest
+        .record
+        .continued_run()
+        .is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))
 }
 
 /// The lease that keeps a host on for a guest that was started manually. It normally lasts a day.
@@ -322,6 +348,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
         return None;
     };
     let settings = facts.policy.host(host)?;
+
     // The lease of an earlier start does not count here: each start gets a new one.
     let was_asked_for = lease::unsuspended(facts, host)
         .any(|lease| lease.guest == Some(*guest) && lease.origin.is_requested());
@@ -330,6 +357,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     if settings.tier == Tier::Low || was_asked_for || is_batch_work {
         return None;
     }
+
     let lasts = if observed.is_some_and(|guest| was_restarted(facts, guest)) {
         NOTICE_BEFORE_SLEEP
     } else if has_open_window_for_all_guests(facts, host) || is_host_requested(facts, host) {
@@ -337,6 +365,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     } else {
         in_use::BROUGHT_UP_AT_MOST
     };
+
     let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
     let lease = Lease {
         by: BY_HAND.to_owned(),
@@ -349,9 +378,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
 }
 
 fn has_open_window_for_all_guests(facts: &Facts<'_>, host: &HostName) -> bool {
-    let mut scheduled =
-        schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
-    scheduled.any(|reason| {
+    schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host)).any(|reason| {
         let is_open = matches!(reason.source, ReasonSource::Window | ReasonSource::Signal { .. });
         is_open && reason.guests == GuestScope::All
     })

@@ -18,10 +18,12 @@ impl ChangeDetector<'_> {
                 continue;
             }
             let Some(ready) = record.ready else { continue };
+
             let startups = self.seen.tasks.iter().filter(|task| {
                 task.host == *host && task.is_host_boot() && record.booted <= Some(task.started)
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
+
             let seconds = whole_seconds(ended, ready);
             if seconds != record.startup_seconds {
                 self.note(Entry::StartupMeasured { host: host.clone(), seconds });
@@ -45,9 +47,11 @@ impl ChangeDetector<'_> {
                 self.note(Entry::BackupJobs { jobs: jobs.clone() });
             }
         }
+
         if self.ledger.backups.watched.is_none() || !self.seen.has_part(ObservationPart::Tasks) {
             return;
         }
+
         let tasks: Vec<&ObservedTask> =
             self.seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup).collect();
         let mut entries = self.ended_backups(&tasks);
@@ -66,11 +70,13 @@ impl ChangeDetector<'_> {
         if !was_hibernated && !stays_off {
             return None;
         }
+
         let facts = Facts::new(self.policy?, self.seen, &self.ledger, self.at);
         let guest = facts.guest(vmid)?;
         if !guest.rule.is_some_and(|rule| rule.otherwise.hibernates()) {
             return None;
         }
+
         // The job may have fallen due while the VM was loading its memory.
         let is_in_progress =
             |job: &&BackupJob| self.ledger.backups.is_in_progress(job, &guest.host, self.at);
@@ -89,6 +95,7 @@ impl ChangeDetector<'_> {
         if record.is_restarted_at(self.at) {
             return None;
         }
+
         let stopped = record.earlier_run?.ended;
         let started = self.seen.guests.get(guest)?.up_since(self.at).unwrap_or(self.at);
         let has_script = self
@@ -103,8 +110,12 @@ impl ChangeDetector<'_> {
             (task.started..=ended + EXPLAINS_STOP_FOR).contains(&stopped)
                 && started <= ended + RESTART_WITHIN
         };
-        let tasks = self.seen.tasks.iter();
-        let mut backups = tasks.filter(|task| task.kind == TaskKind::Backup && task.host == *host);
+
+        let mut backups = self
+            .seen
+            .tasks
+            .iter()
+            .filter(|task| task.kind == TaskKind::Backup && task.host == *host);
         (has_script && backups.any(spans_both))
             .then_some(Entry::GuestRestartedByHook { guest: *guest })
     }
@@ -138,6 +149,7 @@ impl ChangeDetector<'_> {
             if !is_new || storages.is_empty() {
                 continue;
             }
+
             entries.push(Entry::BackupBegan {
                 host: task.host.clone(),
                 upid: task.upid.clone(),
@@ -152,6 +164,7 @@ impl ChangeDetector<'_> {
                 });
             }
         }
+
         entries
     }
 }

@@ -48,7 +48,9 @@ pub fn apply(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Ef
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others change only what they name")]
 fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
     match entry {
-        Entry::Started { alive, .. } => Vec::from_iter(effect_of_service_start(ledger, *alive)),
+        Entry::Started { alive, .. } => {
+            effect_of_service_start(ledger, *alive).into_iter().collect()
+        }
         Entry::HostLeft { host, leaving, config_version, began, gone, .. } => {
             let off = OffRecord {
                 at: began.or(*gone).unwrap_or(at),
@@ -63,7 +65,8 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             effects
         }
         Entry::HostUp { host, booted, how, until } => {
-            let mut effects = Vec::from_iter(effect_of_boot(ledger, host, *how, *booted));
+            let mut effects: Vec<_> =
+                effect_of_boot(ledger, host, *how, *booted).into_iter().collect();
             if let Some(until) = until {
                 let since = if *how == BootCause::Found { at } else { *booted };
                 effects.push(lease_for_switching_on(ledger, host, *how, since, *until));
@@ -71,13 +74,17 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             effects
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
-            Vec::from_iter(error_of_estimate(ledger, host, *expected_seconds, *took_seconds))
+            error_of_estimate(ledger, host, *expected_seconds, *took_seconds).into_iter().collect()
         }
         Entry::BackupBegan { host, started, storages, .. } => {
             let backup =
                 RunningBackup { host: host.clone(), started: *started, storages: storages.clone() };
-            let runs = ledger.backups.runs_of(&backup);
-            runs.into_iter().map(|(job, due)| Effect::Begun(job, due)).collect()
+            ledger
+                .backups
+                .runs_of(&backup)
+                .into_iter()
+                .map(|(job, due)| Effect::Begun(job, due))
+                .collect()
         }
         Entry::PowerWasOut { from, until } => effects_of_outage(ledger, *from, *until),
         // A restored lease replaces no other, and is no new request.
@@ -105,7 +112,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             vec![Effect::MigrationKilledGuest(host.clone())]
         }
         Entry::GuestStopped { guest, host, .. } => {
-            Vec::from_iter(left_for_test(ledger, *guest, Some(host)))
+            left_for_test(ledger, *guest, Some(host)).into_iter().collect()
         }
         Entry::GuestMaintenanceEnded { guest, host, .. } => {
             vec![shortened_start_lease(ledger, at, *guest, host)]
@@ -137,6 +144,7 @@ fn effects_of_settled_request(
 ) -> Vec<Effect> {
     let Some(operation) = ledger.operations.get(&operation_id) else { return Vec::new() };
     let Some(sent) = operation.in_flight.get(&request_id) else { return Vec::new() };
+
     let mut effects = effects_of_outcome(at, sent, outcome);
     effects.extend(moved_unharmed(ledger, &sent.request, outcome));
     effects
@@ -161,6 +169,7 @@ fn error_of_estimate(
     if wake.is_some_and(|wake| !ledger.is_watched_since(wake.began)) {
         return None;
     }
+
     let error = took_seconds.cast_signed().saturating_sub_unsigned(expected_seconds);
     // The error is capped, because a guest that was delayed for hours says nothing about the next
     // wake.
@@ -174,7 +183,8 @@ fn effects_of_guest_start(
     host: &HostName,
     by_others: bool,
 ) -> Vec<Effect> {
-    let mut effects = Vec::from_iter(brought_up_by_start(ledger, at, guest, host, by_others));
+    let mut effects: Vec<_> =
+        brought_up_by_start(ledger, at, guest, host, by_others).into_iter().collect();
     let on_request = !by_others && is_started_on_request(ledger, at, guest, host);
     if on_request != ledger.guest(guest).started_on_request {
         effects.push(Effect::StartedOnRequest(guest, on_request));
@@ -190,15 +200,20 @@ fn effects_of_leave(
     version: Option<u64>,
 ) -> Vec<Effect> {
     let record = ledger.host(host);
-    let guests = ledger.guests.iter();
-    let ran = guests.filter(|(_, guest)| guest.runs().is_some_and(|run| run.host == *host));
-    let ran = ran.map(|(vmid, _)| *vmid).collect();
+    let ran = ledger
+        .guests
+        .iter()
+        .filter(|(_, guest)| guest.runs().is_some_and(|run| run.host == *host))
+        .map(|(vmid, _)| *vmid)
+        .collect();
     let mut effects = vec![Effect::WentDown(host.clone(), off.at, ran)];
+
     // A host that never became ready may have been rejected for its old corosync.conf. It then
     // still has the old version, so the recorded one is kept.
     if record.ready.is_some() || record.config_version_at_leave.is_none() {
         effects.push(Effect::LeftWith(host.clone(), version));
     }
+
     let off = match record.off {
         // The host vanished again before its boot was classified, so the record of its earlier
         // leave still applies.
@@ -224,6 +239,7 @@ fn effect_of_boot(
     if is_reboot && record.came_up.is_some() {
         return None;
     }
+
     // If the returning mains start a host that was asleep before the outage, or that `spot` had
     // woken, no person is behind that start either.
     let was_asleep = record.off.is_some_and(|off| !off.is_unwanted());
@@ -249,6 +265,7 @@ fn lease_for_switching_on(
         | BootCause::PowerBack
         | BootCause::ByHand => LeaseOrigin::Button,
     };
+
     let mut leases = ledger.host(host).leases.clone();
     match leases.iter_mut().find(|lease| lease.origin.is_manual()) {
         Some(lease) => lease.until = Some(until),
@@ -261,6 +278,7 @@ fn lease_for_switching_on(
             ..Lease::default()
         }),
     }
+
     Effect::Leases(host.clone(), leases)
 }
 
@@ -274,6 +292,7 @@ fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<
             let lost = OffRecord { by: LeaveCause::Vanished, in_order: false, ..off };
             effects.push(Effect::Off(host.clone(), lost));
         }
+
         let mut leases = record.leases.clone();
         leases.retain(|lease| !(lease.origin.is_manual() && in_same_outage(lease.since, until)));
         if leases.len() < record.leases.len() {
@@ -292,11 +311,15 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
         let earlier = record.leases.iter().find(|lease| lease.origin == new.origin);
         new.since = earlier.map_or(new.since, |lease| lease.since);
     }
+
     let shut_at = record.off.filter(OffRecord::is_manual).map(|off| off.at);
-    let same_holder = record.leases.iter().filter(|lease| has_same_holder(lease, &new));
-    let longest = same_holder
+    let longest = record
+        .leases
+        .iter()
+        .filter(|lease| has_same_holder(lease, &new))
         .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
         .max_by_key(|lease| end_of(lease));
+
     // An expired booking of this holder may still be listed: its end is journaled only when all
     // leases of the holder have ended. It is dropped here.
     let is_spent_booking = |lease: &Lease| {
@@ -304,9 +327,16 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
             && (&lease.by, lease.guest) == (&new.by, new.guest)
             && end_of(lease) <= new.since
     };
-    let kept = record.leases.iter().filter(|lease| !is_spent_booking(lease));
-    let kept = kept.filter(|lease| !has_same_holder(lease, &new) || Some(*lease) == longest);
-    Effect::Leases(host.clone(), kept.chain([&new]).cloned().collect())
+
+    let leases = record
+        .leases
+        .iter()
+        .filter(|lease| !is_spent_booking(lease))
+        .filter(|lease| !has_same_holder(lease, &new) || Some(*lease) == longest)
+        .chain([&new])
+        .cloned()
+        .collect();
+    Effect::Leases(host.clone(), leases)
 }
 
 /// Whether the same person or program took both leases, in the same way and for the same guest.
@@ -329,6 +359,7 @@ fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
     if !is_open_request || record.runs().is_none() {
         return None;
     }
+
     let used = record.brought_up.is_some_and(|earlier| earlier.used);
     Some(Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
 }
@@ -344,13 +375,17 @@ fn brought_up_by_start(
     by_others: bool,
 ) -> Option<Effect> {
     let record = ledger.guest(guest);
-    let leases = ledger.host(host).leases.iter().filter(|lease| at < end_of(lease));
-    let (with_end, without_end): (Vec<&Lease>, Vec<&Lease>) =
-        leases.partition(|lease| lease.origin == LeaseOrigin::Requested);
+    let (with_end, without_end): (Vec<&Lease>, Vec<&Lease>) = ledger
+        .host(host)
+        .leases
+        .iter()
+        .filter(|lease| at < end_of(lease))
+        .partition(|lease| lease.origin == LeaseOrigin::Requested);
     let has_named_end = with_end.iter().any(|lease| lease.guest == Some(guest))
         && without_end.iter().all(|lease| lease.guest != Some(guest));
     let has_open_lease =
         without_end.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest));
+
     let brought_up = if has_named_end {
         None
     } else if by_others && record.is_restarted_at(at) {
@@ -362,6 +397,7 @@ fn brought_up_by_start(
     } else {
         None
     };
+
     (brought_up != record.brought_up).then_some(Effect::BroughtUp(guest, brought_up))
 }
 
@@ -374,6 +410,7 @@ fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &Hos
     if record.runs().is_some() {
         return record.started_on_request;
     }
+
     let is_started_by_spot = ledger.operation(&Move::Place(guest, host.clone())).is_some();
     let mut requests = ledger.leases().map(|(_, lease)| lease).filter(|lease| {
         lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && at < end_of(lease)
@@ -382,6 +419,7 @@ fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &Hos
         // "Start at boot" continues the requested run only while somebody still asks for it.
         return record.started_on_request && (is_started_by_spot || requests.next().is_some());
     }
+
     requests.any(|lease| {
         let was_stopped = Some(lease.since) >= record.last_event_at() || record.started_on_request;
         let has_woken_host = host_record.woken && host_record.since >= Some(lease.since);
@@ -402,11 +440,13 @@ fn forget_guests_that_left_for_test(ledger: &Ledger, host: &HostName) -> Vec<Eff
     if ledger.test_wakes.contains_key(host) {
         return Vec::new();
     }
-    let absent = ledger
+
+    ledger
         .guests
         .iter()
-        .filter(|(_, record)| record.left_for_test.as_ref().is_some_and(|(from, _)| from == host));
-    absent.map(|(guest, _)| Effect::LeftForTest(*guest, None)).collect()
+        .filter(|(_, record)| record.left_for_test.as_ref().is_some_and(|(from, _)| from == host))
+        .map(|(guest, _)| Effect::LeftForTest(*guest, None))
+        .collect()
 }
 
 /// After the maintenance of a guest, the lease for its start lasts only another half hour, in which
@@ -428,12 +468,16 @@ fn leases_following_guest(
     from: &HostName,
     to: &HostName,
 ) -> Vec<Effect> {
-    let leases = ledger.host(from).leases.iter().cloned();
-    let (following, staying): (Vec<_>, _) =
-        leases.partition(|lease| lease.origin == LeaseOrigin::Start && lease.guest == Some(guest));
+    let (following, staying): (Vec<_>, _) = ledger
+        .host(from)
+        .leases
+        .iter()
+        .cloned()
+        .partition(|lease| lease.origin == LeaseOrigin::Start && lease.guest == Some(guest));
     if following.is_empty() {
         return Vec::new();
     }
+
     let on_target = [ledger.host(to).leases.clone(), following].concat();
     vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), on_target)]
 }
@@ -450,9 +494,10 @@ fn moved_unharmed(ledger: &Ledger, request: &Request, outcome: &Outcome) -> Opti
 fn effects_of_outcome(at: Timestamp, sent: &InFlight, outcome: &Outcome) -> Vec<Effect> {
     let Some(guest) = sent.request.guest() else { return Vec::new() };
     let attempt = interrupting_attempt(at, sent, outcome);
+
     match outcome {
         Outcome::Effective => {
-            Vec::from_iter(attempt.map(|attempt| Effect::Succeeded(guest, attempt.kind)))
+            attempt.map(|attempt| Effect::Succeeded(guest, attempt.kind)).into_iter().collect()
         }
         // If the request never began or the host went down, that is not a failure of the guest.
         Outcome::NeverBegan | Outcome::HostLeft { .. } => Vec::new(),

@@ -13,14 +13,17 @@ use crate::reasons::{Facts, door, outage, pause, sender, ways};
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::ended_uses(facts);
     let quiet_doors: Vec<String> = entries.iter().filter_map(quiet_door).collect();
+
     for host in facts.ledger.hosts.keys() {
         entries.extend(ended_leases(facts, host, &quiet_doors));
         entries.extend(ended_pauses(facts, host));
         entries.extend(ended_shutdown(facts, host));
         entries.extend(ended_bookings(facts, host));
     }
-    let test_wakes = facts.ledger.test_wakes.iter();
-    entries.extend(test_wakes.filter_map(|(host, since)| ended_test_wake(facts, host, *since)));
+
+    for (host, since) in &facts.ledger.test_wakes {
+        entries.extend(ended_test_wake(facts, host, *since));
+    }
     entries
 }
 
@@ -44,7 +47,8 @@ fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> V
             && ended_by_manual_shutdown(facts, host, lease);
         (is_over(facts, lease) || ends_with_host) && !quiet_doors.contains(&lease.by)
     };
-    let leases = Vec::from_iter(&record.leases);
+
+    let leases: Vec<_> = record.leases.iter().collect();
     ended(&leases, &has_ended).map(|lease| end_of_lease(facts, host, lease)).collect()
 }
 
@@ -63,6 +67,7 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
     if !is_over(facts, lease) {
         return lease.ended(host, phrase!(REASONS, "over/shut", host), Some(BY_HAND.to_owned()));
     }
+
     let has_run_out = lease.until.is_some_and(|until| until <= facts.now);
     let why = if !has_run_out && let Some(guest) = lease.guest {
         if lease.origin == LeaseOrigin::Door {
@@ -85,14 +90,19 @@ fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     // The entry gets the time of the observation. If that were before the end of the booking, the
     // ledger would take the entry for a cancellation.
     let has_run_out = |until| facts.has_expired(until) && until <= facts.seen.at.civil;
-    let over =
-        facts.ledger.host(host).off_bookings.iter().filter(|booking| has_run_out(booking.until));
-    let ended = |booking| Entry::OffBookingEnded {
-        host: host.clone(),
-        booking,
-        why: "it has expired".to_owned(),
-    };
-    over.cloned().map(ended).collect()
+
+    facts
+        .ledger
+        .host(host)
+        .off_bookings
+        .iter()
+        .filter(|booking| has_run_out(booking.until))
+        .map(|booking| Entry::OffBookingEnded {
+            host: host.clone(),
+            booking: booking.clone(),
+            why: "it has expired".to_owned(),
+        })
+        .collect()
 }
 
 fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
@@ -108,6 +118,7 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     let is_proven = record.proven_at.is_some_and(|proven| proven >= since)
         && record.ready.is_some()
         && !ways::test_tries_another_way(facts, host);
+
     let why = if is_proven {
         "the host woke".to_owned()
     } else if ways::test_has_finished(facts, host, since) {
@@ -127,5 +138,6 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     } else {
         return None;
     };
+
     Some(Entry::TestWakeEnded { host: host.clone(), why })
 }

@@ -66,6 +66,7 @@ impl ChangeDetector<'_> {
         if observed.host != *to {
             return;
         }
+
         let failed_live =
             *how == Migration::Live && failed_at(self.pending_request(sent)).is_some();
         if failed_live && matches!(observed.status, RunState::Other(_)) {
@@ -73,6 +74,7 @@ impl ChangeDetector<'_> {
             self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
             return;
         }
+
         // For guests on a host that has left, PVE shows the last report.
         let is_stopped =
             observed.status == RunState::Stopped || is_long_gone(to, &self.ledger, self.seen);
@@ -97,11 +99,13 @@ impl ChangeDetector<'_> {
             return;
         };
         let Some(observed) = self.seen.guests.get(guest) else { return };
+
         let task_has_vanished = *outcome == Outcome::Overdue;
         let is_by_ha_manager = observed.ha.is_some() && sent.upid().is_some();
         if !task_has_vanished && !is_by_ha_manager {
             return;
         }
+
         let is_stopped_on_source = observed.host == *from && observed.status == RunState::Stopped;
         let stop_is_new = self.ledger.guest(*guest).runs().is_some();
         if is_stopped_on_source
@@ -157,6 +161,7 @@ impl ChangeDetector<'_> {
         if !local_disks {
             return Some(memory);
         }
+
         let disks: u64 = self.seen.guest_facts(vmid)?.copied_volumes([to]).values().sum();
         Some(memory + disks)
     }
@@ -172,6 +177,7 @@ fn task_seconds(sent: &InFlight, seen: &Observation) -> Option<u64> {
     };
     let task =
         [listed, reported_by_host].into_iter().flatten().find(|task| task.ended_at.is_some())?;
+
     // An HA task only passes the request on.
     let is_the_migration = task.moves() && !task.ha;
     is_the_migration.then(|| whole_seconds(task.ended_at.unwrap_or(task.started), task.started))
@@ -179,8 +185,11 @@ fn task_seconds(sent: &InFlight, seen: &Observation) -> Option<u64> {
 
 /// Other migrations by `spot` from or to either host.
 fn parallel_migrations(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
-    let shares_a_host = |request: &&Request| {
-        request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
-    };
-    u32::try_from(ledger.requested().filter(shares_a_host).count()).unwrap_or(u32::MAX)
+    let count = ledger
+        .requested()
+        .filter(|request| {
+            request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
+        })
+        .count();
+    u32::try_from(count).unwrap_or(u32::MAX)
 }

@@ -70,11 +70,13 @@ impl ChangeDetector<'_> {
                 self.note(Entry::GuestGone { guest: *guest });
             }
         }
+
         self.note_namesakes();
         let noted_before = self.entries.len();
         for (guest, observed) in guests {
             self.note_guest(*guest, observed);
         }
+
         // Names are decided a second time, because a start or a stop can change which guest a name
         // means: for example when the original was stopped and its restored copy now runs.
         if self.entries.len() > noted_before {
@@ -88,6 +90,7 @@ impl ChangeDetector<'_> {
                 continue;
             }
             let Some(guest) = task.guest else { continue };
+
             let is_gone = match self.ledger.guest(guest).last_event_at() {
                 Some(last_event) => last_event < task.started,
                 None => {
@@ -109,6 +112,7 @@ impl ChangeDetector<'_> {
                 self.note(fence);
             }
         }
+
         if let Some(entry) = self.start_or_stop(guest, observed) {
             if let Some(restart) = self.restarted_by_hook(&entry) {
                 self.note(restart);
@@ -119,6 +123,7 @@ impl ChangeDetector<'_> {
                 self.note(began);
             }
         }
+
         let record = self.ledger.guest(guest);
         // While PVE creates or restores a guest, it shows a placeholder for its name.
         let is_being_created = record.last.is_none() && observed.busy_lock().is_some();
@@ -162,6 +167,7 @@ impl ChangeDetector<'_> {
         if !has_started || observed.locked_by_backup() {
             return None;
         }
+
         let last = record.last.as_ref();
         let uptime_shows_new_start = last
             .zip(observed.up_since(self.at))
@@ -169,6 +175,7 @@ impl ChangeDetector<'_> {
         if !self.report_is_current(guest) && !uptime_shows_new_start {
             return None;
         }
+
         let cause = self.start_cause(guest, observed, last);
         Some(Entry::GuestRunning {
             guest,
@@ -187,8 +194,10 @@ impl ChangeDetector<'_> {
 
     /// Whether PVE's report has had the time to show the last known start or stop of a guest.
     fn report_is_current(&self, guest: Vmid) -> bool {
-        let last_event = self.ledger.guest(guest).last_event_at();
-        last_event.is_none_or(|at| self.at >= at + OLD_STATE_SHOWN_FOR)
+        self.ledger
+            .guest(guest)
+            .last_event_at()
+            .is_none_or(|at| self.at >= at + OLD_STATE_SHOWN_FOR)
     }
 
     /// Whether a guest may only seem to run, as it does during a start that fails. A start by
@@ -200,11 +209,14 @@ impl ChangeDetector<'_> {
         if is_requested {
             return true;
         }
+
         // Somebody else has just tried to start the guest, and no try has succeeded so far.
-        let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
-        let recent = Vec::from_iter(starts.filter(|task| {
-            !task.ha && self.at < task.ended_at.unwrap_or(task.started) + OLD_STATE_SHOWN_FOR
-        }));
+        let recent: Vec<_> = self
+            .tasks_of(guest, |kind| kind == TaskKind::Start)
+            .filter(|task| {
+                !task.ha && self.at < task.ended_at.unwrap_or(task.started) + OLD_STATE_SHOWN_FOR
+            })
+            .collect();
         !recent.is_empty() && recent.iter().all(|task| task.succeeded() != Some(true))
     }
 
@@ -252,11 +264,12 @@ impl ChangeDetector<'_> {
         if last_move_by_spot.is_some_and(|moved| is_recent(moved.at)) {
             return true;
         }
-        let mut migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
+
         let is_current_manual_move = |task: &ObservedTask| {
             self.by_person(task) && (task.running() || task.ended_at.is_some_and(is_recent))
         };
-        observed.kind == GuestKind::Ct && migrations.any(is_current_manual_move)
+        observed.kind == GuestKind::Ct
+            && self.tasks_of(guest, |kind| kind == TaskKind::Migrate).any(is_current_manual_move)
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
@@ -283,6 +296,7 @@ impl ChangeDetector<'_> {
             // A guest that is seen for the first time may have run before.
             return if last.is_some() { StartCause::Spot } else { StartCause::Unknown };
         }
+
         // The HA manager restarts a guest that went down with its host, in a task that seems to be
         // root's. A person who starts such a guest also leaves an HA task, which passes the request
         // on. So for these guests only HA tasks can show a manual start.
@@ -293,6 +307,7 @@ impl ChangeDetector<'_> {
             .filter(|task| task.ha || !is_recovered)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
+
         match task {
             Some(task) if self.by_person(task) => {
                 let down_since = self.ledger.host(&observed.host).down_since();
@@ -306,20 +321,22 @@ impl ChangeDetector<'_> {
 
     /// A guest whose "Start at boot" has just failed, because a storage was not there yet.
     fn start_failed_for_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
-        let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
-        let task = starts.max_by_key(|task| task.started)?;
+        let task =
+            self.tasks_of(guest, |kind| kind == TaskKind::Start).max_by_key(|task| task.started)?;
         let why = task.exit_status.as_ref()?;
         let missed_a_storage = task.succeeded() == Some(false)
             && task.starter == TaskStarter::System
             && task.host == *host
             && self.at < task.started + MAX_FAILED_START_AGE
             && (why.contains("storage") || why.contains("mount"));
+
         let record = self.ledger.guest(guest);
         let is_known = matches!(record.stopped(), Some((_, StopCause::WithHost)))
             || record.last.as_ref().is_some_and(|last| last.at >= task.started);
         if !missed_a_storage || is_known || record.runs().is_some() {
             return None;
         }
+
         Some(Entry::GuestStartFailed { guest, host: host.clone(), why: why.clone() })
     }
 
@@ -339,6 +356,7 @@ impl ChangeDetector<'_> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
         let known_host = last.or(record.home.as_ref().map(|home| &home.host))?;
+
         // PVE lists a guest that was just created without a name. So this may be a new guest that
         // reuses the VMID, and not the known one on another host.
         let is_unnamed = observed.name.is_none() && record.name.is_some();
@@ -347,14 +365,15 @@ impl ChangeDetector<'_> {
         {
             return None;
         }
+
         let from = known_host.clone();
         let to = observed.host.clone();
         // The HA manager moves partners along with a guest that `spot` migrated.
-        let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
         let followed_a_partner = observed.ha.is_some()
-            && placed.any(|other| {
+            && self.ledger.guests.values().filter_map(|other| other.placed.as_ref()).any(|other| {
                 other.from == from && other.to == to && self.at < other.at + HA_FOLLOW_TIMEOUT
             });
+
         Some(if followed_a_partner {
             unmeasured_move(guest, from, to)
         } else {
@@ -370,6 +389,7 @@ impl ChangeDetector<'_> {
                 deaths.push((host.clone(), death.at));
             }
         }
+
         for (host, died) in deaths {
             if let Some(guest) = self.survivor_on(&host, died) {
                 self.note(Entry::GuestSurvived { guest, host });
@@ -403,9 +423,12 @@ fn has_new_name_or_size(record: &GuestRecord, observed: &ObservedGuest) -> bool 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)
 fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
     let renamed = observed.name.is_some() && record.name.is_some() && observed.name != record.name;
-    let size = observed.memory_bytes.zip(record.memory_bytes);
-    let resized = size.is_some_and(|(observed_size, known_size)| observed_size != known_size);
+    let resized = observed
+        .memory_bytes
+        .zip(record.memory_bytes)
+        .is_some_and(|(observed_size, known_size)| observed_size != known_size);
     let moved = record.stopped().is_some_and(|(last, _)| last.host != observed.host);
+
     if record.kind.is_some_and(|kind| kind != observed.kind) {
         return true;
     }
@@ -419,6 +442,7 @@ fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &Obse
     if observed.status != RunState::Running || !seen.is_member(&observed.host) {
         return false;
     }
+
     let host = ledger.host(&observed.host);
     let Some(joined) = host.since else { return true };
     // A host that `spot` finds running at its first start has not come back.
@@ -427,6 +451,7 @@ fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &Obse
     if was_found_running || seen.at.civil >= joined + FIRST_REPORT_WITHIN {
         return true;
     }
+
     let proves_start = |task: &ObservedTask| {
         task.guest == Some(guest)
             && (task.kind == TaskKind::Start || task.moves())

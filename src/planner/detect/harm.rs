@@ -17,6 +17,7 @@ impl ChangeDetector<'_> {
         if sent.was_refused() {
             return;
         }
+
         let harmed = match &sent.request {
             Request::Migrate { guest, from, to, how, .. } if self.harmed_by_migration(sent) => {
                 Some((*guest, to, self.next_harm(*guest, from, to, *how, why)))
@@ -31,6 +32,7 @@ impl ChangeDetector<'_> {
             | Request::Wake { .. }
             | Request::PowerOff { .. } => None,
         };
+
         if let Some((guest, to, harm)) = harmed {
             self.note(Entry::GuestHarmed { guest, to: to.clone(), harm: harm.into() });
         }
@@ -44,6 +46,7 @@ impl ChangeDetector<'_> {
         if !self.seen.is_member(to) || self.ledger.host(to).since > Some(sent.requested_at) {
             return false;
         }
+
         let arrived = observed.host == *to;
         let runs = observed.status == RunState::Running;
         match how {
@@ -75,6 +78,7 @@ impl ChangeDetector<'_> {
         if record.runs().is_some() || record.last_event_at().is_some_and(|at| at > placed.at) {
             return None;
         }
+
         let harm = match record.harms.get(host).filter(|harm| harm.at >= placed.at) {
             Some(known) if known.start_failed => return None,
             Some(known) => Harm { why: why.to_owned(), ..known.clone() },
@@ -95,6 +99,7 @@ impl ChangeDetector<'_> {
         let before = self.ledger.guest(guest).harms.get(to);
         let earlier =
             before.filter(|harm| harm.from == *from).map(|harm| harm.circumstances.clone());
+
         Harm {
             from: from.clone(),
             how,
@@ -129,6 +134,7 @@ impl ChangeDetector<'_> {
                 }
             }
         }
+
         for entry in outdated {
             self.note(entry);
         }

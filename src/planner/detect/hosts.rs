@@ -44,6 +44,7 @@ impl ChangeDetector<'_> {
     pub(super) fn note_host(&mut self, host: &HostName, observed: &ObservedHost) {
         let Some(is_member) = observed.member else { return };
         let record = self.ledger.host(host);
+
         match (is_member, record.presence()) {
             (true, Presence::On) => {
                 if let Some(booted) = unnoticed_reboot(record, observed, self.at) {
@@ -74,9 +75,11 @@ impl ChangeDetector<'_> {
     /// refused or never sent has switched nothing off.
     fn power_off_requested_at(&self, host: &HostName) -> Option<Timestamp> {
         let power_off = Request::PowerOff { host: host.clone() };
-        let mut in_flight = self.ledger.in_flight().map(|(_, _, sent)| sent);
-        let sent = in_flight.find(|sent| sent.request == power_off && !sent.was_refused())?;
-        Some(sent.requested_at)
+        self.ledger
+            .in_flight()
+            .map(|(_, _, sent)| sent)
+            .find(|sent| sent.request == power_off && !sent.was_refused())
+            .map(|sent| sent.requested_at)
     }
 
     fn has_just_started(&self) -> bool {
@@ -105,18 +108,21 @@ impl ChangeDetector<'_> {
         };
         let requested = self.power_off_requested_at(host);
         let leaving = self.leave_cause(host, requested.is_some(), shutdown_began);
+
         let by_others = requested.is_none() && leaving != LeaveCause::BeforeFirstLook;
         let seconds = if leaving == LeaveCause::BySpot {
             requested.map(|requested| whole_seconds(self.at, requested))
         } else {
             None
         };
+
         let unobserved_since = self.unobserved_since(returned_at);
         let gone = if leaving == LeaveCause::Vanished {
             unobserved_since
         } else {
             self.unobserved_shutdown_since(returned_at)
         };
+
         let left = Entry::HostLeft {
             host: host.clone(),
             leaving,
@@ -125,6 +131,7 @@ impl ChangeDetector<'_> {
             began: if by_others { shutdown_began } else { None },
             gone,
         };
+
         // Manual stops are noted first, because the host's entry marks every guest that still runs
         // as stopped with its host.
         self.note_stopped_before(host, unobserved_since.unwrap_or(self.at));
@@ -139,6 +146,7 @@ impl ChangeDetector<'_> {
         shutdown_began: Option<Timestamp>,
     ) -> LeaveCause {
         let began_on_battery = shutdown_began.is_some_and(|at| self.was_on_battery(host, at));
+
         if self.ledger.host(host).presence() == Presence::Unseen {
             LeaveCause::BeforeFirstLook
         } else if began_on_battery && !was_requested {
@@ -172,6 +180,7 @@ impl ChangeDetector<'_> {
             (None, Some(off)) => (LeaveCause::ByOthers, Some(off.at)),
             (None, None) => return,
         };
+
         self.note(Entry::HostLeft {
             host: host.clone(),
             leaving,
@@ -195,13 +204,14 @@ impl ChangeDetector<'_> {
         let blind_since = self.ledger.unseen_since();
         let previous_service =
             self.end_of_previous_service(blind_since.unwrap_or(self.at), returned_at);
+
         // While the cluster could not be seen, the host may have left at any time. A reboot in that
         // time may show only with a later report.
-        let last_gap = self.ledger.was_unseen;
-        let gap_with_boot = last_gap.filter(|(from, until)| {
+        let gap_with_boot = self.ledger.was_unseen.filter(|(from, until)| {
             returned_at.is_some_and(|booted| (*from..=*until).contains(&booted))
         });
         let gap_began = blind_since.or(gap_with_boot.map(|(from, _)| from));
+
         [returned_at, previous_service, gap_began].into_iter().flatten().min()
     }
 
@@ -255,6 +265,7 @@ impl ChangeDetector<'_> {
         let unwatched = self.has_just_started() || returned_at.is_some();
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
+
         // Tasks that started after the host came back say nothing about how it left.
         let mut tasks = self.seen.tasks.to_vec();
         tasks.retain(|task| returned_at.is_none_or(|booted| task.started + BOOT_MARGIN < booted));
@@ -279,6 +290,7 @@ impl ChangeDetector<'_> {
             self.note_processor(host, readiness);
             return;
         }
+
         // Storages are awaited only for a while. After that the host becomes ready without them,
         // and only the guests that need them wait.
         let since = record.since.unwrap_or(asked);
@@ -287,6 +299,7 @@ impl ChangeDetector<'_> {
         if !readiness.api || !readiness.quorate || awaits_storage {
             return;
         }
+
         match record.answering {
             None => self.note_first_answer(host, readiness),
             Some(answering) if asked >= answering + READY_TWICE_APART => {
@@ -310,12 +323,14 @@ impl ChangeDetector<'_> {
         let record = self.ledger.host(host);
         let was_found_on =
             self.has_just_started() && record.came_up.is_none() && record.off.is_none();
+
         self.note(Entry::HostAnswered {
             host: host.clone(),
             uptime_seconds: readiness.uptime_seconds,
             processor: readiness.processor.clone(),
             memory_bytes: readiness.memory.map(|memory| memory.total_bytes),
         });
+
         if was_found_on && readiness.uptime_seconds >= LONG_UP.as_secs() {
             self.note_ready(host, readiness, None);
         }
@@ -323,6 +338,7 @@ impl ChangeDetector<'_> {
 
     fn note_ready(&mut self, host: &HostName, readiness: &Readiness, boot_seconds: Option<u64>) {
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
+
         let storages: BTreeSet<String> = readiness.storages_missing.iter().cloned().collect();
         if storages != self.ledger.host(host).missing_storages {
             self.note(Entry::StoragesMissing { host: host.clone(), storages });
@@ -339,9 +355,12 @@ impl ChangeDetector<'_> {
     /// Whether a host that comes up waits for this storage. It does not wait for one that was
     /// missing the last time too, or that a guest serves: guests start only on a ready host.
     fn is_awaited(&self, record: &HostRecord, storage: &String) -> bool {
-        let mut rules = self.policy.into_iter().flat_map(|policy| policy.guest_rules());
         !record.missing_storages.contains(storage)
-            && !rules.any(|rule| rule.serves.contains(storage))
+            && !self
+                .policy
+                .into_iter()
+                .flat_map(|policy| policy.guest_rules())
+                .any(|rule| rule.serves.contains(storage))
     }
 }
 

@@ -46,6 +46,7 @@ impl Interruptions {
             }
             interrupted.push((*vmid, cause));
         }
+
         for (vmid, cause) in interrupted {
             if let Some(guest) = seen.guests.get_mut(&vmid) {
                 guest.interrupt(cause);
@@ -83,6 +84,7 @@ fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Inter
             && task.ended_at.is_none_or(|ended| seen.at.civil < ended + EXPLAINS_STOP_FOR)
     };
     let recent = || seen.tasks.iter().filter(is_recent);
+
     let last_stopping_task = recent()
         .filter(|task| task.guest == Some(vmid) && may_have_stopped_guest(task))
         .max_by_key(|task| task.started);
@@ -90,6 +92,7 @@ fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Inter
         let phase = if task.running() { Phase::InProgress } else { Phase::AwaitingStart };
         return (task.kind == TaskKind::Restart).then_some((Interruption::Restart, phase));
     }
+
     let backups = || recent().filter(|task| task.may_back_up(vmid));
     if guest.locked_by_backup() {
         // The lock alone proves no backup, because a power cut leaves it behind.
@@ -97,12 +100,14 @@ fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Inter
             .any(ObservedTask::running)
             .then_some((Interruption::Backup, Phase::InProgress));
     }
+
     if guest.lock.is_some() {
         return None;
     }
     if guest.ha.as_deref() == Some("started") {
         return Some((Interruption::Restart, Phase::AwaitingStart));
     }
+
     let had_backup = backups().next().is_some();
     had_backup.then_some((Interruption::Backup, Phase::AwaitingStart))
 }

@@ -25,8 +25,10 @@ pub(super) fn link_speeds(
     if bytes < LEAST_SAMPLE_BYTES {
         return Vec::new();
     }
+
     let transfer_seconds = seconds.saturating_sub(OVERHEAD_SECONDS).max(1);
     let sample = bytes.saturating_mul(u64::from(beside) + 1) / transfer_seconds;
+
     let slowest = hosts.iter().filter_map(|host| ledger.host(host).link_pace).min();
     let learned = |host: &HostName| {
         let faster_pace = ledger.host(host).link_pace.filter(|pace| *pace > sample);
@@ -39,6 +41,7 @@ pub(super) fn link_speeds(
             Some(pace) => pace,
         }
     };
+
     hosts.into_iter().map(|host| Effect::LinkSpeed(host.clone(), learned(host))).collect()
 }
 
@@ -54,28 +57,36 @@ mod tests {
     }
 
     fn migrated(ledger: &mut Ledger, (from, to): (&str, &str), bytes: u64, beside: u32) {
-        let guest = spot_model::Vmid(100);
-        let from = from.into();
-        let to = to.into();
-        let bytes = Some(bytes);
-        let seconds = Some(100 + OVERHEAD_SECONDS);
-        let entry = crate::ledger::Entry::GuestMoved { guest, from, to, bytes, seconds, beside };
+        let entry = crate::ledger::Entry::GuestMoved {
+            guest: spot_model::Vmid(100),
+            from: from.into(),
+            to: to.into(),
+            bytes: Some(bytes),
+            seconds: Some(100 + OVERHEAD_SECONDS),
+            beside,
+        };
         crate::detect::apply(ledger, jiff::Timestamp::UNIX_EPOCH, &entry).unwrap();
     }
 
     fn pace(ledger: &Ledger, from: &str, to: &str) -> Option<u64> {
-        let known = [from, to].map(|host| ledger.host(&host.into()).link_pace);
-        known.into_iter().flatten().min().map(|pace| pace / MIB)
+        [from, to]
+            .into_iter()
+            .filter_map(|host| ledger.host(&host.into()).link_pace)
+            .min()
+            .map(|pace| pace / MIB)
     }
 
     #[test]
     fn the_slower_host_determines_the_speed() {
         let mut ledger = Ledger::default();
         assert_eq!(pace(&ledger, "a", "b"), None);
+
         learn(&mut ledger, "a", "b", 100);
         assert_eq!(pace(&ledger, "a", "c"), Some(100), "what is not known is not slower");
+
         learn(&mut ledger, "a", "c", 1000);
         assert_eq!((pace(&ledger, "a", "c"), pace(&ledger, "a", "b")), (Some(1000), Some(100)));
+
         learn(&mut ledger, "a", "b", 100);
         assert_eq!(pace(&ledger, "a", "c"), Some(1000), "b held it up, not a");
     }
@@ -86,10 +97,12 @@ mod tests {
         learn(&mut ledger, "a", "b", 100);
         learn(&mut ledger, "a", "b", 50);
         assert_eq!(pace(&ledger, "a", "b"), Some(85));
+
         for _ in 0..20 {
             learn(&mut ledger, "a", "b", 50);
         }
         assert_eq!(pace(&ledger, "a", "b"), Some(50));
+
         learn(&mut ledger, "a", "b", 110);
         assert_eq!(pace(&ledger, "a", "b"), Some(110));
     }

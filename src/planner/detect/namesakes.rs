@@ -19,11 +19,15 @@ impl ChangeDetector<'_> {
                 by_name.entry(name).or_default().push(Bearer::of(*vmid, observed, record));
             }
         }
+
         // A guest that has lost its name to another gets it back once it is the only bearer.
-        let contested = by_name
+        let contested: Vec<_> = by_name
             .values()
-            .filter(|bearers| bearers.len() > 1 || bearers[0].claim == Claim::Secondary);
-        for (guest, means) in Vec::from_iter(contested.flat_map(|bearers| meanings(bearers))) {
+            .filter(|bearers| bearers.len() > 1 || bearers[0].claim == Claim::Secondary)
+            .flat_map(|bearers| meanings(bearers))
+            .collect();
+
+        for (guest, means) in contested {
             if self.ledger.guest(guest).name_means != means {
                 self.note(Entry::GuestNameDecided { guest, means });
             }
@@ -35,9 +39,12 @@ impl ChangeDetector<'_> {
 /// for the guest that owns the name.
 fn meanings(bearers: &[Bearer]) -> Vec<(Vmid, Option<Vmid>)> {
     if let Some(meant) = meant_among(bearers) {
-        let guests = bearers.iter().map(|bearer| bearer.vmid);
-        return guests.map(|guest| (guest, (guest != meant).then_some(meant))).collect();
+        return bearers
+            .iter()
+            .map(|bearer| (bearer.vmid, (bearer.vmid != meant).then_some(meant)))
+            .collect();
     }
+
     // It is unclear which of the older guests owns the name, but a new guest certainly does not.
     let (new, older): (Vec<&Bearer>, Vec<&Bearer>) =
         bearers.iter().partition(|bearer| bearer.claim == Claim::New);

@@ -61,6 +61,7 @@ pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
         )
         | None => {}
     }
+
     match &pending.sent.request {
         // These packets belong to an earlier run of the service. Whether or not they were sent,
         // there is nothing to wait for.
@@ -84,10 +85,12 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
         // stays in flight until the majority has seen it leave.
         return (seen.quorate == Some(true) || seen.is_machine(host)).then_some(Outcome::Effective);
     }
+
     // The host came up again after the request, so that power-off is over.
     if record.since.is_some_and(|since| since > sent.requested_at) {
         return Some(Outcome::Effective);
     }
+
     // A power-off in progress shows as a `stopall` task; one that ended long ago belonged to
     // something else.
     let is_shutting_down = seen.tasks.iter().any(|task| {
@@ -100,12 +103,14 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     if seen.at.civil < sent.requested_at + STOP_BEGINS_WITHIN || is_shutting_down {
         return None;
     }
+
     // After ten minutes its API still answers and no stop is visible: the request was not carried
     // out.
     let (_, readiness) = seen.readiness(host, Some(sent.requested_at + STOP_BEGINS_WITHIN))?;
     if !readiness.api {
         return None;
     }
+
     // The shutdown program of a machine ended with an error. That alone proves nothing, but the
     // machine still answers, so the error is reported as the cause.
     if let Some(RequestResult::Ambiguous { sentence }) = &sent.result
@@ -113,6 +118,7 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     {
         return failed(sentence.clone());
     }
+
     let sentence =
         format!("{host} accepted the request but did not begin to shut down within 10 min");
     Some(outcome_without_effect(sent, sentence))
@@ -134,6 +140,7 @@ fn without_task(pending: PendingRequest<'_>) -> Option<Outcome> {
     if sent.upid().is_none() {
         return Some(outcome_without_effect(sent, phrase!(CAUSES, "outcome/task_gone")));
     }
+
     let mut allowed = EFFECT_WITHIN;
     if let Request::ShutDownGuest { timeout_seconds, .. } = &sent.request {
         allowed = allowed.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN);
@@ -180,9 +187,11 @@ pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&
     if !sent.request.migrates() {
         return None;
     }
+
     let request = seen.tasks.iter().find(|task| task.upid == *upid && task.ha)?;
-    let migrations = seen.tasks.iter().filter(|task| task.moves() && !task.ha);
-    migrations
+    seen.tasks
+        .iter()
+        .filter(|task| task.moves() && !task.ha)
         .filter(|task| (&task.host, task.guest) == (&request.host, request.guest))
         .filter(|task| task.started >= request.started)
         .min_by_key(|task| task.started)
@@ -195,6 +204,7 @@ fn task_by_upid(seen: &Observation, upid: &String) -> TaskState {
     {
         return state_of(task);
     }
+
     match seen.answers.get(&Question::Task(upid.clone())).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::Task(Some(task)))) => state_of(task),
         Some(Ok(Answer::Task(None))) => TaskState::Absent,
@@ -230,11 +240,12 @@ fn state_of(task: &ObservedTask) -> TaskState {
 fn lost_task(sent: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
     let kind = sent.request.task();
     let guest = sent.request.guest();
-    let looked_up = seen.answers.get(&search_for_task(sent, host));
-    let answered = looked_up.and_then(|stamped| match &stamped.answer {
-        Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
-        Ok(_) | Err(_) => None,
-    });
+    let answered =
+        seen.answers.get(&search_for_task(sent, host)).and_then(|stamped| match &stamped.answer {
+            Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
+            Ok(_) | Err(_) => None,
+        });
+
     let candidates = answered.iter().flat_map(|(_, tasks)| tasks.iter()).chain(&seen.tasks);
     // Tasks of the HA manager run on the host that got the request, all others on the guest's own
     // host.
@@ -243,6 +254,7 @@ fn lost_task(sent: &InFlight, host: &HostName, seen: &Observation) -> TaskState 
         .filter(|task| Some(task.kind) == kind && task.guest == guest && is_on_its_host(task))
         .filter(|task| task.started >= sent.requested_at - CLOCK_SKEW)
         .max_by_key(|task| (task.started, task.exit_status.is_some()));
+
     match (found, answered) {
         (Some(task), _) => state_of(task),
         (None, Some((at, _))) if at >= sent.requested_at + LOOK_UP_AFTER => TaskState::Absent,
@@ -263,11 +275,13 @@ fn migrate_outcome(
     let Some(observed) = seen.guests.get(&guest) else {
         return failed(format!("guest {guest} is no longer listed"));
     };
+
     let task = &task_of(pending, from);
     let source_is_gone = is_long_gone(from, ledger, seen);
     if observed.host == *to {
         return outcome_on_target(pending, guest, observed, task, source_is_gone);
     }
+
     if source_is_gone {
         return host_left(format!("{from} was lost while guest {guest} was moving"));
     }
@@ -289,6 +303,7 @@ fn outcome_on_target(
     if let Some(sentence) = describe_leftover_lock(pending, guest, observed, task) {
         return failed(sentence);
     }
+
     let task_is_over = match task {
         TaskState::Ended { .. } | TaskState::Absent => true,
         TaskState::Running | TaskState::Unknown => source_is_gone,
@@ -296,6 +311,7 @@ fn outcome_on_target(
     if observed.lock.is_some() || !task_is_over {
         return None;
     }
+
     let target = &observed.host;
     if is_long_gone(target, pending.ledger, pending.seen) {
         return Some(arrived_and_left(guest, target, task));
@@ -316,6 +332,7 @@ fn outcome_without_arrival(
     if observed.locked_by_migration() {
         return failed(describe_leftover_lock(pending, guest, observed, task)?);
     }
+
     match task {
         TaskState::Ended { ok: false, exit_status, ended_at, .. } => {
             if container_is_unsettled(pending, guest, observed, *ended_at) {
@@ -397,6 +414,7 @@ fn result_with_cause(
 ) -> Option<String> {
     let PendingRequest { sent, seen, .. } = pending;
     let Some(upid) = task_without_cause(pending) else { return Some(exit_status.to_owned()) };
+
     match seen.answers.get(&Question::TaskReason(upid)).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{exit_status}: {reason}")),
         Some(Ok(_) | Err(_)) => Some(exit_status.to_owned()),
@@ -408,7 +426,7 @@ fn result_with_cause(
 }
 
 /// The sentence for a migration that has ended and left its guest locked, which only the owner can
-/// mend. The guest's own host is asked, because PVE's report of the lock may be old.
+/// fix. The guest's own host is asked, because PVE's report of the lock may be old.
 fn describe_leftover_lock(
     pending: PendingRequest<'_>,
     guest: Vmid,
@@ -419,11 +437,13 @@ fn describe_leftover_lock(
     let TaskState::Ended { exit_status, ended_at: Some(ended), .. } = task else { return None };
     let live = Question::LiveGuests(observed.host.clone());
     let Some(Answer::LiveGuests(guests)) = seen.answer(&live, Duration::ZERO) else { return None };
+
     let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
     let is_migrating =
         seen.tasks.iter().any(|task| task.running() && task.moves() && task.guest == Some(guest));
     let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { LOCK_RELEASE_TIMEOUT };
     let late = seen.at.civil >= task_end(sent, Some(*ended)) + within;
+
     (locked && !is_migrating && late)
         .then(|| format!("its task ended ({exit_status}) and left guest {guest} locked (migrate)"))
 }
@@ -462,8 +482,12 @@ fn ha_manager_will_start(
     observed: &ObservedGuest,
 ) -> bool {
     let PendingRequest { sent, seen, .. } = pending;
-    let is_its_migration = |task: &&ObservedTask| task.moves() && task.guest == Some(guest);
-    let moved = seen.tasks.iter().filter(is_its_migration).filter_map(|task| task.ended_at).max();
+    let moved = seen
+        .tasks
+        .iter()
+        .filter(|task| task.moves() && task.guest == Some(guest))
+        .filter_map(|task| task.ended_at)
+        .max();
     observed.ha.is_some() && seen.at.civil < moved.unwrap_or(sent.requested_at) + EFFECT_WITHIN
 }
 
@@ -495,12 +519,14 @@ fn arrival_outcome(
     if report_shows_success && !only_target_can_tell(pending) {
         return Some(Outcome::Effective);
     }
+
     // Wait for the target's guest list of this very turn. An older one may be from before the end
     // of the task, and describe the guest on its way.
     seen.answer(&Question::LiveGuests(to.clone()), Duration::ZERO)?;
     if !should_run {
         return Some(Outcome::Effective);
     }
+
     // If PVE could not resume the guest there, it is paused. The host's list calls that running;
     // PVE's report shows it a moment later.
     let task_failed_at = failed_at(pending);
@@ -509,6 +535,7 @@ fn arrival_outcome(
     if observed.status.may_run() && report_may_lag {
         return None;
     }
+
     let how = match &observed.status {
         RunState::Other(_) if task_failed_at.is_some() => format!("is {}", observed.status),
         RunState::Running | RunState::Other(_) => return Some(Outcome::Effective),
@@ -516,6 +543,7 @@ fn arrival_outcome(
         RunState::Stopped if ha_manager_will_start(pending, guest, observed) => return None,
         RunState::Stopped => "does not run".into(),
     };
+
     let Some(TaskState::Ended { ok: false, exit_status, ended_at, .. }) = migration_task(pending)
     else {
         return failed(format!("guest {guest} moved to {to} and {how} there"));
@@ -548,6 +576,7 @@ fn guest_outcome(
     if is_long_gone(host, ledger, seen) {
         return host_left(format!("{host} went offline during a request for guest {guest}"));
     }
+
     let should_run = wanted == WantedState::Running;
     let is_known = observed.status != RunState::Unknown;
     let is_suspended = should_run && observed.status.is_suspended();
@@ -555,6 +584,7 @@ fn guest_outcome(
     let has_wanted_state = is_known && runs == should_run;
     let is_its_start =
         |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
+
     match task_of(pending, host) {
         TaskState::Running | TaskState::Unknown => None,
         // PVE shows a container as running while its start fails, and for a moment afterwards.

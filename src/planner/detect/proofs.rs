@@ -34,12 +34,18 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     if off.is_some_and(|off| off.by == LeaveCause::Vanished && off.gone.is_none()) {
         return Vec::new();
     }
+
     // Its wake may have been given up or cancelled while it booted.
     let ended = facts.ledger.host(host).ended_wakes.possible_causes(booted);
-    let mut wakes = facts.ledger.waking(host).into_iter().chain(ended);
-    let cause = wakes.find(|wake| is_caused_by(facts, host, wake, booted));
+    let cause = facts
+        .ledger
+        .waking(host)
+        .into_iter()
+        .chain(ended)
+        .find(|wake| is_caused_by(facts, host, wake, booted));
     let Some(wake) = cause else { return Vec::new() };
     let Some(print) = &wake.fingerprint else { return Vec::new() };
+
     let mut entries = ways_tried(host, wake);
     entries.push(Entry::WakeProven { host: host.clone(), print: print.clone() });
     entries
@@ -52,6 +58,7 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
     let was_silent =
         facts.ledger.host(host).off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
     let last_way = wake.ways.last().map_or(wake.since, |way| way.accepted_at.unwrap_or(way.since));
+
     // Most machines do not report when they booted. The time at which they first answer is used
     // instead, so they get their whole boot time.
     let starts_within = match facts.policy.host(host) {
@@ -62,6 +69,7 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
         }
         Some(_) | None => MAX_FIRMWARE_TIME,
     };
+
     let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
     was_silent && booted_in_time && !wake.settings_changed
 }
@@ -69,31 +77,38 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
 /// One entry for each method that a wake has tried. The last one has woken the host, and those
 /// before it have not.
 fn ways_tried(host: &HostName, wake: &Operation) -> Vec<Entry> {
-    let entries = wake.ways.iter().enumerate().map(|(index, attempt)| Entry::WayTried {
-        host: host.clone(),
-        way: attempt.way.clone(),
-        woke: index + 1 == wake.ways.len(),
-    });
-    entries.collect()
+    wake.ways
+        .iter()
+        .enumerate()
+        .map(|(index, attempt)| Entry::WayTried {
+            host: host.clone(),
+            way: attempt.way.clone(),
+            woke: index + 1 == wake.ways.len(),
+        })
+        .collect()
 }
 
 /// The entries that keep each host's proof in step with its policy. A proof becomes void when the
 /// wake settings change, whatever `proven:` says. For a host without a proof, `proven: true` is
 /// journaled as one for the present settings.
 pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
-    let changes = facts.policy.hosts().iter().filter_map(|(host, settings)| {
-        let has_proof = facts.ledger.hosts.get(host)?.proof.is_some();
-        let is_proven = facts.proven(host);
-        if has_proof && !is_proven {
-            let why = "its MAC address or `wake:` has changed".to_owned();
-            Some(Entry::WakeUnproven { host: host.clone(), why })
-        } else if is_proven && !has_proof {
-            Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
-        } else {
-            None
-        }
-    });
-    changes.collect()
+    facts
+        .policy
+        .hosts()
+        .iter()
+        .filter_map(|(host, settings)| {
+            let has_proof = facts.ledger.hosts.get(host)?.proof.is_some();
+            let is_proven = facts.proven(host);
+            if has_proof && !is_proven {
+                let why = "its MAC address or `wake:` has changed".to_owned();
+                Some(Entry::WakeUnproven { host: host.clone(), why })
+            } else if is_proven && !has_proof {
+                Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
+            } else {
+                None
+            }
+        })
+        .collect()
 }
 
 /// The hosts whose last report shows another state of their card than the ledger has.
@@ -110,6 +125,7 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
             wol: card.wol,
         })
     };
+
     facts
         .policy
         .hosts()
@@ -124,6 +140,7 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
     let ledger = facts.ledger;
     let record = ledger.host(host);
     let mut entries = vec![Entry::WakeFailed { host: host.clone(), attempts }];
+
     // A lost host may have no power, and the state of an unseen one is unknown. The cluster rejects
     // one that returns with an old corosync.conf. None of these shows that it does not wake.
     let asleep = record.presence() == Presence::Off && facts.seen.quorate == Some(true);
@@ -131,6 +148,7 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
         let why = format!("a wake failed: {why}");
         entries.push(Entry::WakeUnproven { host: host.clone(), why });
     }
+
     if ledger.test_wakes.contains_key(host) {
         let why = format!("it failed: {why}; if it is slow to start, raise its `boot_within`");
         entries.push(Entry::TestWakeEnded { host: host.clone(), why });

@@ -28,12 +28,14 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     else {
         return;
     };
+
     let record = ledger.host(&host);
     let is_shutting_down = ledger.power_off_progress(&host).is_requested()
         || ledger.shows_shutdown(&host, &seen.tasks, seen.at.civil);
     if record.member && !is_shutting_down && silent_for < LOST_AFTER {
         return;
     }
+
     let Some(observed) = seen.hosts.get_mut(&host) else { return };
     observed.member = Some(false);
     observed.listed = true;
@@ -41,6 +43,7 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     seen.quorate = Some(true);
     let parts = [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks];
     seen.gaps.retain(|gap| parts.iter().all(|part| gap.what != part.name()));
+
     let Some(inventory) = &ledger.inventory else { return };
     // The guests of a lost host may still be running.
     let left_in_order = is_shutting_down || record.presence() == Presence::Off;
@@ -48,8 +51,10 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     for guest in &inventory.guests {
         seen.guests.insert(guest.vmid, recall_guest(guest, &host, status.clone()));
     }
-    let storages = inventory.storages.iter().map(|storage| recall_storage(storage, &host));
-    seen.storages = storages.collect::<Vec<_>>().into();
+    let storages: Vec<_> =
+        inventory.storages.iter().map(|storage| recall_storage(storage, &host)).collect();
+    seen.storages = storages.into();
+
     // Nobody can change the jobs while the host is off.
     let mut jobs = ledger.backups.jobs.clone();
     for job in &mut jobs {
@@ -104,19 +109,23 @@ impl ChangeDetector<'_> {
     pub(super) fn note_inventory(&mut self) {
         let Some(StandaloneHost { host, .. }) = &self.seen.standalone else { return };
         // Until its first report after a boot, PVE lists guests without their names.
-        let observed = self.seen.hosts.get(host);
-        let has_reported = observed
+        let has_reported = self
+            .seen
+            .hosts
+            .get(host)
             .is_some_and(|observed| observed.reported == ReportedStatus::Online)
             && self.seen.guests.values().all(|guest| guest.status != RunState::Unknown);
         if !has_reported {
             return;
         }
+
         let mut storages: Vec<ListedStorage> =
             self.seen.storages.iter().map(list_storage).collect();
         // PVE lists them in another order each time.
         storages.sort();
         let inventory =
             Inventory { guests: self.seen.guests.iter().map(list_guest).collect(), storages };
+
         if self.ledger.inventory.as_ref() != Some(&inventory) {
             self.note(Entry::InventorySeen { host: host.clone(), inventory });
         }

@@ -52,6 +52,7 @@ pub(super) fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effe
         Entry::HostLeft { host, .. } => return guests_left_behind(ledger, host),
         _others => return Vec::new(),
     };
+
     let has_changed = origin != ledger.guest(guest).run_origin;
     if has_changed { vec![Effect::RunOrigin(guest, origin)] } else { Vec::new() }
 }
@@ -63,7 +64,8 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
         let lasts = lease.until.is_none_or(|until| at < until);
         lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && lasts
     };
-    let requests = Vec::from_iter(ledger.leases().map(|(_, lease)| lease).filter(is_request));
+    let requests: Vec<_> = ledger.leases().map(|(_, lease)| lease).filter(is_request).collect();
+
     if record.runs().is_some() {
         return record.run_origin;
     }
@@ -71,6 +73,7 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
         let is_used = requests.iter().any(|request| counts_as_manual_start(request.origin));
         return (!requests.is_empty() && !is_used).then_some(RunOrigin::Request);
     };
+
     let was_interrupted = cause == StopCause::WithHost
         || record.is_only_requested()
         || (record.started_on_request && requests.iter().any(|request| request.since < stop.at));
@@ -93,9 +96,13 @@ fn has_open_request(ledger: &Ledger, host: &HostName, holder: Option<&str>, gues
 
 /// The guests that were stopped for this sleep of `host` after their requests had ended.
 fn guests_left_behind(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
-    let left = ledger.guests.iter().filter(|(_, record)| {
-        record.run_origin == Some(RunOrigin::EndedRequest)
-            && record.stopped().is_some_and(|(stop, _)| stop.host == *host)
-    });
-    left.map(|(guest, _)| Effect::OffAfterRequest(*guest)).collect()
+    ledger
+        .guests
+        .iter()
+        .filter(|(_, record)| {
+            record.run_origin == Some(RunOrigin::EndedRequest)
+                && record.stopped().is_some_and(|(stop, _)| stop.host == *host)
+        })
+        .map(|(guest, _)| Effect::OffAfterRequest(*guest))
+        .collect()
 }

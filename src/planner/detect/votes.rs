@@ -31,6 +31,7 @@ impl ChangeDetector<'_> {
     fn note_votes_of_hosts(&mut self, version: u64) {
         let Some(stamped) = self.seen.answers.get(&Question::ConfiguredVotes) else { return };
         let Ok(Answer::ConfiguredVotes(file)) = &stamped.answer else { return };
+
         // An answer from before the change does not describe the new file, and the votes of a file
         // that is not in effect yet do not count.
         let is_current = Some(stamped.asked.civil) >= self.ledger.config_changed
@@ -46,6 +47,7 @@ impl ChangeDetector<'_> {
         // version of corosync.conf is known, the plan goes by one host. The gate still asks every
         // host before a power-off.
         let Some(witness) = qdevice_witness(&self.ledger, self.seen) else { return };
+
         // What it said before it last joined may date from its shutdown.
         let record = self.ledger.host(witness);
         let is_current = |asked: Moment| record.member && Some(asked.civil) >= record.since;
@@ -55,6 +57,7 @@ impl ChangeDetector<'_> {
         } else {
             newest_evidence(self.seen)
         };
+
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
         let link_is_lost = device_link_of(self.seen, witness).is_some_and(|(asked, link)| {
@@ -62,6 +65,7 @@ impl ChangeDetector<'_> {
                 && is_current(asked)
                 && evidence.is_none_or(|(at, _)| at < asked)
         });
+
         if link_is_lost {
             if let Some(QDevice { version: known_version, votes, is_voting: true }) =
                 self.ledger.device
@@ -124,11 +128,13 @@ pub(crate) fn ledger_with_votes(
 
 /// The last report of any member on its quorum, and when it was asked for.
 fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
-    let reports = seen.answers.values().filter_map(|stamped| {
-        let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
-        Some((stamped.asked, &**evidence))
-    });
-    reports.max_by_key(|(asked, _)| *asked)
+    seen.answers
+        .values()
+        .filter_map(|stamped| {
+            let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
+            Some((stamped.asked, &**evidence))
+        })
+        .max_by_key(|(asked, _)| *asked)
 }
 
 /// The last report of `host`, unless it is older than another host's by more than a round of

@@ -25,6 +25,7 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     if !has_crashed || facts.seen.is_machine(host) || !facts.seen.has_ha_guests() {
         return false;
     }
+
     let down_at_latest = off.gone.map_or(booted, |gone| gone.min(booted));
     // A failure that is seen only after the boot proves nothing: a power cut takes the QDevice too.
     let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_at_latest);
@@ -34,6 +35,7 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     {
         return true;
     }
+
     departures(facts, off).any(|(other, left)| {
         other != host
             && !facts.seen.is_machine(other)
@@ -54,11 +56,17 @@ fn departures<'a>(
         let failed_first = off.by == LeaveCause::Vanished && off.at + WATCHDOG_DELAY <= crash.at;
         (off.is_manual() || failed_first).then_some((host, off.at))
     });
+
     // A host that is back already has no record of being off. Only the task that stopped its guests
     // still shows its shutdown.
-    let tasks = facts.seen.tasks.iter();
-    let shutdowns = tasks.filter(|task| task.is_host_shutdown());
-    still_off.chain(shutdowns.map(|task| (&task.host, task.started)))
+    let shutdowns = facts
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.is_host_shutdown())
+        .map(|task| (&task.host, task.started));
+
+    still_off.chain(shutdowns)
 }
 
 /// Whether `host` and the others that were on had too few votes after `departed` had `left`.
@@ -85,8 +93,14 @@ fn needed_the_device(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> bool 
 
 /// `host`, and the others that were on `at` that time.
 fn hosts_on_at(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> BTreeSet<HostName> {
-    let on = facts.ledger.hosts.iter().filter(|(name, record)| {
-        *name == host || (record.came_up <= Some(at) && record.off.is_none_or(|off| at < off.at))
-    });
-    on.map(|(name, _)| name.clone()).collect()
+    facts
+        .ledger
+        .hosts
+        .iter()
+        .filter(|(name, record)| {
+            *name == host
+                || (record.came_up <= Some(at) && record.off.is_none_or(|off| at < off.at))
+        })
+        .map(|(name, _)| name.clone())
+        .collect()
 }

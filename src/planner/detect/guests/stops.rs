@@ -24,6 +24,7 @@ impl ChangeDetector<'_> {
         let starts_again =
             |how: StopCause| Some(self.stop_entry(guest, observed.kind, host.clone(), how));
         let with_host = self.stopped_with_host(guest, host, last);
+
         if let Some(task) = self.stopping_task(guest, last) {
             if task.starter == TaskStarter::System {
                 return starts_again(StopCause::WithHost);
@@ -36,17 +37,22 @@ impl ChangeDetector<'_> {
                 return Some(self.manual_stop_entry(guest, task.started, why));
             }
         }
+
         if with_host {
             return starts_again(StopCause::WithHost);
         }
         if observed.locked_by_migration() {
-            let migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
-            let moved_at = migrations.map(|task| task.started).max().unwrap_or(last.at);
+            let moved_at = self
+                .tasks_of(guest, |kind| kind == TaskKind::Migrate)
+                .map(|task| task.started)
+                .max()
+                .unwrap_or(last.at);
             return starts_again(self.cause_of_stop_on_arrival(host, moved_at));
         }
         if self.may_be_a_late_stop(guest) {
             return starts_again(self.cause_of_requested_stop(guest, host, None));
         }
+
         // A host without a report may have lost power and booted between two observations.
         let host_has_reported =
             self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
@@ -80,6 +86,7 @@ impl ChangeDetector<'_> {
             (task.kind == TaskKind::Restart || task.starter == TaskStarter::Backup)
                 && task.ended_at.is_some_and(|ended| ended + EXPLAINS_STOP_FOR <= self.at)
         };
+
         // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
         self.tasks_of(guest, stops)
             .filter(|task| task.started + REPORTED_WITHIN >= last.at)
@@ -120,6 +127,7 @@ impl ChangeDetector<'_> {
                 why: format!("it was shut down ({label})"),
             });
         }
+
         let task = self
             .tasks_of(guest, |kind| matches!(kind, TaskKind::Start | TaskKind::Stop))
             .find(|task| {
@@ -149,17 +157,19 @@ impl ChangeDetector<'_> {
         host: &HostName,
         within: std::ops::RangeInclusive<Timestamp>,
     ) -> Option<&ObservedTask> {
-        let is_bulk_stop =
-            |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
-        let stops = self.seen.tasks.iter().filter(is_bulk_stop);
-        stops.filter(|task| within.contains(&task.started)).max_by_key(|task| task.started)
+        self.seen
+            .tasks
+            .iter()
+            .filter(|task| task.host == *host && task.kind == TaskKind::StopAll)
+            .filter(|task| within.contains(&task.started))
+            .max_by_key(|task| task.started)
     }
 
     /// Whether a host has rebooted since it stopped all its guests. The reboot may lie between two
     /// observations, so the uptime and the tasks are asked.
     fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
-        let observed = self.seen.hosts.get(&stopall.host);
-        let booted = observed.and_then(|observed| observed.up_since(self.at));
+        let booted =
+            self.seen.hosts.get(&stopall.host).and_then(|observed| observed.up_since(self.at));
         let is_later_boot = |task: &ObservedTask| {
             task.host == stopall.host && task.is_host_boot() && task.started > stopall.started
         };
@@ -179,6 +189,7 @@ impl ChangeDetector<'_> {
                 entries.push(self.manual_stop_entry(guest, task.started, why));
             }
         }
+
         for entry in entries {
             self.note(entry);
         }
@@ -199,11 +210,13 @@ impl ChangeDetector<'_> {
         if task.kind != TaskKind::Stop || !self.by_person(task) {
             return None;
         }
+
         // The guest was seen to run long after that stop, so something started it again without a
         // task of its own, such as a backup that is no longer listed.
         if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
             return None;
         }
+
         let has_moved =
             self.seen.guests.get(&guest).is_some_and(|observed| observed.host != start.host);
         (!has_moved).then_some(task)
@@ -227,6 +240,7 @@ impl ChangeDetector<'_> {
             Some(_) if how == StopCause::ByPolicy => StopCause::ShutDown,
             Some(_) | None => how,
         };
+
         let stays_off = how.is_for_drain()
             && self.policy.is_some_and(|policy| {
                 let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
@@ -235,24 +249,34 @@ impl ChangeDetector<'_> {
         let beside = self.guests_running_alongside(guest, &host);
         let not_moved =
             if how.is_for_drain() { self.ledger.guest(guest).not_moved.clone() } else { None };
+
         Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off }
     }
 
     /// The guests that ran on `host` together with this one.
     fn guests_running_alongside(&self, guest: Vmid, host: &HostName) -> BTreeSet<Vmid> {
-        let running = self.seen.guests_on(host).filter(|(_, observed)| observed.status.may_run());
-        let mut running: BTreeSet<Vmid> = running.map(|(vmid, _)| *vmid).collect();
+        let mut running: BTreeSet<Vmid> = self
+            .seen
+            .guests_on(host)
+            .filter(|(_, observed)| observed.status.may_run())
+            .map(|(vmid, _)| *vmid)
+            .collect();
         running.insert(guest);
+
         let mut group = match self.group_at_first_stop(host, &running) {
             Some(group) => group,
             None => {
                 // Guests with a request in flight may have stopped a moment ago.
-                let requests =
-                    self.ledger.requested().filter(|request| request.hosts().contains(&host));
-                running.extend(requests.filter_map(Request::guest));
+                running.extend(
+                    self.ledger
+                        .requested()
+                        .filter(|request| request.hosts().contains(&host))
+                        .filter_map(Request::guest),
+                );
                 running
             }
         };
+
         group.remove(&guest);
         group
     }
@@ -272,6 +296,7 @@ impl ChangeDetector<'_> {
                 remaining.iter().all(|vmid| vmid == stopped || beside.contains(vmid));
             ran_with_all.then_some((*stopped, last.at, beside))
         });
+
         let (first, _, beside) = stops.min_by_key(|(_, at, _)| *at)?;
         Some(beside.iter().copied().chain([first]).collect())
     }
