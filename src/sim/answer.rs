@@ -191,6 +191,7 @@ impl RequestContext<'_> {
         for name in required.iter().filter(|name| !self.params.contains_key(**name)) {
             errors.insert((*name).to_owned(), "property is missing and it is not optional".into());
         }
+
         if errors.is_empty() { Ok(()) } else { Err(ApiRefusal::Parameters(errors)) }
     }
 
@@ -248,6 +249,7 @@ impl RequestContext<'_> {
         if target == self.receiving_host {
             return Ok(Duration::ZERO);
         }
+
         self.world.count_request_to_missing(&target, &self.method, &self.path);
         let is_partitioned = self.world.hosts[&target].phase.in_cluster()
             && !self.world.sees(&self.receiving_host, &target)
@@ -276,6 +278,7 @@ impl RequestContext<'_> {
         if host.phase.in_cluster() {
             return;
         }
+
         let notice_time = TOO_RECENT_TO_SEE.try_into().expect("seconds");
         let seen =
             host.vanished_at.is_none_or(|at| self.world.now().duration_since(at) > notice_time);
@@ -304,8 +307,7 @@ impl World {
 
 /// Answers one request that was sent to the address of `asked`.
 pub fn answer(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
-    let wrong = take_fault(world, asked, request);
-    match wrong {
+    match take_fault(world, asked, request) {
         None => answer_without_fault(world, asked, request),
         Some(Wrong::Status(status)) => refused_by_fault(status),
         Some(Wrong::Reason(reason)) => ApiResponse {
@@ -347,8 +349,10 @@ fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Opti
             && fault.path.as_ref().is_none_or(|part| request.path.contains(part.as_str()))
             && fault.method.as_ref().is_none_or(|method| *method == request.method)
     })?;
+
     fault.times -= 1;
     let how = fault.how.clone();
+
     world.flapping.new_reason();
     world.stranding.last_fault = Some(world.now);
     world.explains_circles();
@@ -407,11 +411,13 @@ fn answer_without_fault(world: &mut World, asked: &HostName, request: &ApiReques
             token: None,
         };
     }
+
     let asked_release = world.hosts[asked].release();
     let token = match authenticate(world, asked_release, request.authorization.as_deref()) {
         Ok(token) => token,
         Err(refusal) => return to_response(Err(refusal), None, &call, asked_release),
     };
+
     let id = token.id.clone();
     let params = request.form.iter().chain(&request.query).cloned().collect();
     let context = RequestContext {
@@ -425,6 +431,7 @@ fn answer_without_fault(world: &mut World, asked: &HostName, request: &ApiReques
     };
     let answer = route(context);
     let mut response = to_response(answer, Some(id), &call, asked_release);
+
     // PVE's proxy gives up on a slow host, which still carries out the request.
     let forwarded = request.path.strip_prefix("/nodes/").is_some_and(|subpath| {
         let node = subpath.split('/').next().unwrap_or_default();
@@ -453,6 +460,7 @@ fn authenticate(
     let Some((id, secret)) = value.split_once('=') else {
         return Err(failed);
     };
+
     match world.tokens.get(id) {
         Some(token) if token.secret == secret && !world.has_expired(token) => Ok(token.clone()),
         Some(_) | None if asked_release >= versions::ONE_REFUSAL => Err(failed),
@@ -519,6 +527,7 @@ fn to_response(
         }
         (status, first, JSON, bytes(&Value::Object(body)), AT_ONCE)
     };
+
     let (status, reason, content_type, body, takes) = match answer {
         Ok(data) => {
             let mut body = data.body;
@@ -548,5 +557,6 @@ fn to_response(
             (status, text.to_owned(), None, Vec::new(), takes)
         }
     };
+
     ApiResponse { status, reason, content_type, body, takes, lost: false, token }
 }

@@ -58,14 +58,23 @@ impl Circles {
     }
 
     /// A token requests something for a guest. Returns a sentence if that closes a circle.
-    pub fn requested(&mut self, now: Timestamp, guest: Vmid, act: &GuestAction) -> Option<String> {
+    pub fn requested(
+        &mut self,
+        now: Timestamp,
+        guest: Vmid,
+        action: &GuestAction,
+    ) -> Option<String> {
         self.requests.retain(|(at, ..)| now < *at + LONGEST_CIRCLE);
-        self.requests.push((now, guest, act.clone()));
-        let same =
-            self.requests.iter().filter(|(_, vmid, earlier)| *vmid == guest && earlier == act);
-        let times: Vec<String> = same.map(|(at, ..)| time(*at)).collect();
+        self.requests.push((now, guest, action.clone()));
+
+        let times: Vec<String> = self
+            .requests
+            .iter()
+            .filter(|(_, vmid, earlier)| *vmid == guest && earlier == action)
+            .map(|(at, ..)| time(*at))
+            .collect();
         (times.len() == GUEST_REQUESTS_IN_A_CIRCLE).then(|| {
-            format!("guest {guest} was asked {act} at {} for no new reason", times.join(", "))
+            format!("guest {guest} was asked {action} at {} for no new reason", times.join(", "))
         })
     }
 
@@ -99,6 +108,7 @@ mod tests {
     fn a_second_power_off_hours_later_needs_a_new_reason() {
         let (mut circles, host) = after_a_power_off();
         assert!(circles.powered_off(at(210), &host).is_some());
+
         circles.outside_reason(at(300));
         assert_eq!(circles.powered_off(at(390), &host), None);
     }
@@ -108,6 +118,7 @@ mod tests {
         let (mut circles, host) = after_a_power_off();
         assert!(circles.joined(at(42), &host).is_some());
         assert_eq!(circles.joined(at(90), &host), None);
+
         circles.outside_reason(at(35));
         assert_eq!(circles.joined(at(42), &host), None);
     }
@@ -118,7 +129,9 @@ mod tests {
         let stop = |circles: &mut Circles, minute| {
             circles.requested(at(minute), Vmid(103), &GuestAction::Stop).is_some()
         };
+
         assert_eq!([0, 180, 360].map(|minute| stop(&mut circles, minute)), [false, false, true]);
+
         circles.outside_reason(at(400));
         assert_eq!([540, 720].map(|minute| stop(&mut circles, minute)), [false, false]);
     }

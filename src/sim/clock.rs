@@ -128,6 +128,7 @@ impl LeapClock {
         let Some(quiet) = &self.0.quiet else {
             return;
         };
+
         loop {
             quiet.notified().await;
             loop {
@@ -152,8 +153,11 @@ impl LeapClock {
     /// Time until the next deadline.
     fn next_leap(&self) -> Duration {
         let inner = self.lock();
-        let next = inner.waiting.keys().next().map(|(deadline, _)| *deadline);
-        next.map_or(Duration::ZERO, |deadline| deadline.saturating_sub(inner.now))
+        inner
+            .waiting
+            .keys()
+            .next()
+            .map_or(Duration::ZERO, |(deadline, _)| deadline.saturating_sub(inner.now))
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -196,8 +200,10 @@ impl LeapClock {
             let hook = if target > inner.now { inner.hook.clone() } else { None };
             (inner.start, target, hook)
         };
+
         // The hook may take long, so it runs without the clock's lock.
         let wall = hook.map(|hook| hook(start + target));
+
         let waker = {
             let mut inner = self.lock();
             inner.leaping = false;
@@ -246,6 +252,7 @@ impl Clock for LeapClock {
         if at <= self.lock().now {
             return working;
         }
+
         let sleep = Sleep {
             clock: self.clone(),
             key: self.register(at),
@@ -268,6 +275,7 @@ impl SimClock for LeapClock {
         if at <= self.lock().now {
             return;
         }
+
         let sleep = Sleep {
             clock: self.clone(),
             key: self.register(at),
@@ -276,6 +284,7 @@ impl SimClock for LeapClock {
         };
         self.leave_work();
         sleep.await;
+
         // If the caller was cancelled, no other task triggers the next leap.
         self.leap_if_idle();
     }
@@ -307,6 +316,7 @@ impl Future for Sleep {
         if !ended {
             return Poll::Pending;
         }
+
         self.has_ended = true;
         Poll::Ready(())
     }
@@ -317,6 +327,7 @@ impl Drop for Sleep {
         if self.has_ended {
             return;
         }
+
         {
             let mut inner = self.clock.lock();
             let woken = inner.woken.remove(&self.key.1);
@@ -442,10 +453,12 @@ mod tests {
                     drop(guard);
                 }));
             }
+
             for _ in 0..10 {
                 tokio::task::yield_now().await;
             }
             assert_eq!(clock.now().monotonic, Duration::ZERO, "a task is still working");
+
             drop(all);
             for task in tasks {
                 task.await.unwrap();
@@ -461,13 +474,16 @@ mod tests {
     fn a_dropped_sleep_leaves_no_trace() {
         alone(async {
             let clock = LeapClock::new(Timestamp::UNIX_EPOCH);
-            let (short, long) = (clock.working(), clock.working());
+            let short = clock.working();
+            let long = clock.working();
             let both = clock.working();
             drop(both);
+
             tokio::select! {
                 _ = clock.sleep_until(SECOND * 2, short) => {}
                 _ = clock.sleep_until(SECOND * 50, long) => panic!("the shorter wait ends first"),
             }
+
             assert_eq!(clock.now().monotonic, SECOND * 2);
             let inner = clock.lock();
             assert!(inner.waiting.is_empty() && inner.woken.is_empty());
@@ -481,11 +497,13 @@ mod tests {
             let clock = LeapClock::new(Timestamp::UNIX_EPOCH);
             let caller = clock.working();
             let limit = clock.working();
+
             let answer = clock.pass_until(SECOND * 30);
             let timed_out = tokio::select! {
                 _ = answer => false,
                 _ = clock.sleep_until(SECOND * 10, limit) => true,
             };
+
             assert!(timed_out);
             assert_eq!(clock.now().monotonic, SECOND * 10);
             assert_eq!(clock.lock().at_work, 1, "only the caller is left at work");
@@ -500,6 +518,7 @@ mod tests {
             let caller = clock.working();
             clock.pass_until(SECOND * 8).await;
             assert_eq!(clock.now().monotonic, SECOND * 8);
+
             for _ in 0..5 {
                 tokio::task::yield_now().await;
             }
@@ -521,11 +540,13 @@ mod tests {
                     state: ClockState::Unsynchronised,
                 }
             });
+
             let mut guard = clock.working();
             for at in [4, 9] {
                 guard = clock.sleep_until(SECOND * at, guard).await;
                 assert_eq!(seen.lock().unwrap().last(), Some(&i64::from(at)));
             }
+
             assert_eq!(clock.now().civil.as_second(), 9 - 3600);
             assert_eq!(clock.state(), ClockState::Unsynchronised);
             drop(guard);
@@ -540,14 +561,15 @@ mod tests {
             let listener = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
             let to = listener.local_addr().unwrap();
             let read_at = Rc::new(RefCell::new(Vec::new()));
-            let at = clock.clone();
+            let reader_clock = clock.clone();
             let arrived = read_at.clone();
             tokio::task::spawn_local(async move {
                 let mut bytes = [0; 64];
                 while listener.recv(&mut bytes).await.is_ok() {
-                    arrived.borrow_mut().push(at.now().monotonic.as_secs());
+                    arrived.borrow_mut().push(reader_clock.now().monotonic.as_secs());
                 }
             });
+
             let sender = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
             let mut guard = clock.working();
             for at in 1..=20u32 {
@@ -555,6 +577,7 @@ mod tests {
                 guard = clock.sleep_until(SECOND * at, guard).await;
             }
             drop(guard);
+
             assert_eq!(*read_at.borrow(), (0..20).collect::<Vec<u64>>());
         });
     }
@@ -573,16 +596,19 @@ mod tests {
                 Duration::from_millis(20)
             };
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
+
             let sleeper = clock.clone();
             let guard = clock.working();
             let resting = tokio::task::spawn_local(async move {
                 drop(sleeper.sleep_until(SECOND * 30, guard).await);
             });
+
             told.notified().await;
             let visitor = clock.working();
             // In real time, longer than the pause: time does not leap past the visitor.
             let late = tokio::time::timeout(Duration::from_millis(60), resting).await;
             assert!(late.is_err() && clock.now().monotonic.is_zero());
+
             let guard = clock.sleep_until(SECOND * 2, visitor).await;
             assert_eq!(clock.now().monotonic, SECOND * 2);
             drop(guard);
@@ -601,12 +627,14 @@ mod tests {
                 if leap > SECOND * 10 { SECOND * 600 } else { Duration::from_millis(1) }
             };
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
+
             let far = clock.clone();
             let guard = clock.working();
             tokio::task::spawn_local(async move {
                 drop(far.sleep_until(SECOND * 86_400, guard).await);
             });
             begun.notified().await;
+
             let near = clock.sleep_until(SECOND * 2, clock.working());
             let reached = tokio::time::timeout(SECOND * 60, near).await;
             assert!(reached.is_ok(), "it waited for tomorrow's pause");
@@ -618,6 +646,7 @@ mod tests {
         for bad in [0.0, -1.0, f64::NAN, f64::INFINITY] {
             assert!(ScaledClock::new(Timestamp::UNIX_EPOCH, bad).is_err(), "{bad}");
         }
+
         let fast = ScaledClock::new(Timestamp::UNIX_EPOCH, 1000.0).unwrap();
         assert!(fast.now().civil >= Timestamp::UNIX_EPOCH);
     }

@@ -86,11 +86,13 @@ impl World {
         if !self.device_answers(device) {
             return None;
         }
+
         let secret = self.first_token().map(|(_, secret)| secret).unwrap_or_default();
         let basic = format!("Basic {}", STANDARD.encode(format!("{BMC_USER}:{secret}")));
         let token = format!("PBSAPIToken {PBS_TOKEN}:{secret}");
         let name = HostName::from(device);
         let authorization = request.authorization.unwrap_or_default();
+
         let reply = match self.ways().get(device).cloned() {
             Some(WayFile::Redfish(host)) if authorization == basic => {
                 self.answer_as_redfish(&host, request)
@@ -133,6 +135,7 @@ impl World {
     ) -> Option<DeviceReply> {
         let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
         let machine = &self.devices.machines[name];
+
         let data = match (request.method, path.strip_prefix("/api2/json")?) {
             ("GET", "/nodes/localhost/status") => {
                 json!({ "uptime": self.now.duration_since(machine.booted_at).as_secs() })
@@ -144,8 +147,11 @@ impl World {
             ("GET", "/nodes/localhost/time") => json!({ "time": self.now.as_second() }),
             ("GET", "/nodes/localhost/tasks") => {
                 // `since` filters by the start, and so drops tasks that still run.
-                let earliest = query.split('&').find_map(|field| field.strip_prefix("since="));
-                let earliest = earliest.and_then(|text| text.parse().ok()).unwrap_or(i64::MIN);
+                let earliest = query
+                    .split('&')
+                    .find_map(|field| field.strip_prefix("since="))
+                    .and_then(|text| text.parse().ok())
+                    .unwrap_or(i64::MIN);
                 let listed = |(kind, since, until): &(String, Timestamp, Timestamp)| {
                     let began = since.as_second();
                     let ended = *until <= self.now;
@@ -178,6 +184,7 @@ impl World {
         let Some(path) = request.path.strip_suffix('/') else {
             return Some(DeviceReply::new(308, format!("{}/", request.path).into()));
         };
+
         let body = match (request.method, path) {
             ("GET", "/redfish/v1/Systems") => json!({ "Members": [{ "@odata.id": SYSTEM }] }),
             ("GET", SYSTEM) => json!({
@@ -218,12 +225,16 @@ impl World {
     ) -> Option<DeviceReply> {
         self.end_plug_timer(host);
         let command = request.path.strip_prefix("/cm?cmnd=")?;
-        let cycle = command.strip_prefix("Backlog%20Power1%20Off%3BDelay%20");
-        if let Some(tenths) = cycle.and_then(|rest| rest.strip_suffix("%3BPower1%20On")) {
+
+        let delay = command
+            .strip_prefix("Backlog%20Power1%20Off%3BDelay%20")
+            .and_then(|rest| rest.strip_suffix("%3BPower1%20On"));
+        if let Some(tenths) = delay {
             self.switch_plug(host, false);
             self.start_plug_timer(host, Duration::from_millis(100) * tenths.parse().ok()?);
             return Some(DeviceReply::new(200, json!({})));
         }
+
         let body = match command {
             "Power1%20On" => {
                 self.switch_plug(host, true);
@@ -265,10 +276,11 @@ pub struct MemoryLink(pub SharedWorld);
 impl MachineLink for MemoryLink {
     async fn connect(&self, address: &str, _limit: Duration) -> Result<(), TransportError> {
         let world = self.0.lock().expect("no code panics while it holds the world");
-        let answers = world.device_answers(address.split(':').next().unwrap_or(address));
-        answers
-            .then_some(())
-            .ok_or_else(|| TransportError::Unreached(format!("{address} does not answer")))
+        if world.device_answers(address.split(':').next().unwrap_or(address)) {
+            Ok(())
+        } else {
+            Err(TransportError::Unreached(format!("{address} does not answer")))
+        }
     }
 
     async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
@@ -276,12 +288,14 @@ impl MachineLink for MemoryLink {
         let method = call.method.as_str();
         let authorization = call.authorization.as_deref();
         let body = call.body.as_deref().unwrap_or_default();
+
         let mut world = self.0.lock().expect("no code panics while it holds the world");
         let request =
             DeviceRequest { method, path, authorization, referer: call.referer.as_deref(), body };
-        let reply = world.answer_device(&call.to, &request);
-        let reply = reply
+        let reply = world
+            .answer_device(&call.to, &request)
             .ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
+
         let location = reply.location().map(str::to_owned);
         Ok(WebReply { status: reply.status, location, body: reply.body.to_string() })
     }

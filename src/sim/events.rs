@@ -22,6 +22,7 @@ impl World {
         if event.hosts().into_iter().any(is_deleted) || self.apply_to_machine(event) {
             return;
         }
+
         let now = self.now;
         match event {
             Event::Press(host) => self.press(host),
@@ -318,6 +319,7 @@ impl World {
             host.cpu = cpu.map_or(host.cpu, |share| share.0);
             host.memory = memory.map_or(host.memory, |share| share.0);
         }
+
         if let Some(guest) = guest.and_then(|guest| self.guests.get_mut(&guest)) {
             guest.cpu = cpu.map_or(guest.cpu, |share| share.0);
             guest.memory = memory.map_or(guest.memory, |share| share.0);
@@ -395,6 +397,7 @@ guests:
         let kind = if vmid == 102 { "lxc" } else { "qemu" };
         let guest = format!("/nodes/{node}/{kind}/{vmid}");
         let target = random.choice(["a", "b", "c"]).expect("a node").to_string();
+
         let with = |name: &str, value: &str| (name.to_owned(), value.to_owned());
         let (method, path, form) = match random.u8(0..10) {
             0 => (
@@ -414,6 +417,7 @@ guests:
             6 => ("POST", format!("/nodes/{node}/wakeonlan"), vec![]),
             _ => ("GET", random.choice(READS).expect("a read").to_string(), vec![]),
         };
+
         let authorization = Some(format!(
             "PVEAPIToken={}={}",
             crate::rights::DEFAULT_TOKEN,
@@ -426,11 +430,13 @@ guests:
         let mut world = World::read(STORMY).expect("a world");
         let fault_scope = FaultScope::over(&world, Duration::from_secs(7_200), 25);
         world.add_script(draw_faults(seed, &fault_scope));
+
         let mut random = fastrand::Rng::with_seed(seed);
         for _ in 0..400 {
             let asked = random.choice(&fault_scope.hosts).expect("a host").clone();
             answer(&mut world, &asked, &drawn(&mut random));
             world.advance_to(world.now() + Duration::from_secs(random.u64(0..40)));
+
             assert!(world.next_event_at().is_none_or(|next| next > world.now()), "seed {seed}");
             for guest in world.guests() {
                 let host = world.host(&guest.host).expect("a host");
@@ -443,6 +449,7 @@ guests:
                 );
             }
         }
+
         world.log().iter().map(ToString::to_string).collect()
     }
 

@@ -31,8 +31,10 @@ impl Ha {
 
 impl World {
     fn ha_guests_on<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = (&'a Guest, &'a Ha)> {
-        let here = self.guests.values().filter(move |guest| guest.host == *host);
-        here.filter_map(|guest| Some((guest, guest.ha.as_ref()?)))
+        self.guests
+            .values()
+            .filter(move |guest| guest.host == *host)
+            .filter_map(|guest| Some((guest, guest.ha.as_ref()?)))
     }
 
     /// Whether the agent of a host holds its watchdog. Once the agent has had work in this boot, it
@@ -58,8 +60,10 @@ impl World {
         if self.ha_armed(&self.hosts[&host]) {
             self.note_ha_agent_work(vmid);
         }
+
         self.guests.get_mut(&vmid).expect("just seen").ha = Ha::requested(state);
         self.log_event("owner", format!("set the HA state of guest {vmid} to {state}"));
+
         if !self.hosts[&host].phase.in_cluster() {
             self.ha_will_fence(&host, FENCE_OF_ABSENT_HOST_TAKES);
         }
@@ -71,8 +75,11 @@ impl World {
         if self.ha_disarmed || self.standalone {
             return Vec::new();
         }
-        let stopped = self.ha_guests_on(host).filter(|(_, ha)| ha.requested == "stopped");
-        stopped.map(|(guest, _)| guest.vmid).collect()
+
+        self.ha_guests_on(host)
+            .filter(|(_, ha)| ha.requested == "stopped")
+            .map(|(guest, _)| guest.vmid)
+            .collect()
     }
 
     /// Counts a power-off over the API for which the HA manager fences the host, at once or when
@@ -106,12 +113,16 @@ impl World {
 
     /// Moves the configurations of the stopped HA guests away from a host that is still gone.
     pub(crate) fn ha_fence(&mut self, host: &HostName) {
-        let mut others = self.hosts.values().filter(|other| other.phase.api_answers());
-        let to = others.find(|other| self.quorate(&other.name)).map(|other| other.name.clone());
+        let to = self
+            .hosts
+            .values()
+            .find(|other| other.phase.api_answers() && self.quorate(&other.name))
+            .map(|other| other.name.clone());
         let Some(to) = to else { return };
         if self.hosts[host].phase.in_cluster() {
             return;
         }
+
         for vmid in self.stopped_ha_guests(host) {
             self.guests.get_mut(&vmid).expect("just listed").host = to.clone();
             self.log_event(

@@ -575,11 +575,13 @@ impl WorldFile {
         if yaml.is_null() {
             return Err("the world is empty: give it at least one host under `hosts:`".into());
         }
+
         // Converted to JSON first, in which an enum is written as `key: value` rather than `!Tag`.
         let json: serde_json::Value = serde_json::to_value(yaml)
             .map_err(|error| format!("the world uses YAML that has no plain form: {error}"))?;
         let file: WorldFile = serde_path_to_error::deserialize(json)
             .map_err(|error| format!("the world's `{}`: {}", error.path(), error.inner()))?;
+
         file.check()?;
         Ok(file)
     }
@@ -589,6 +591,7 @@ impl WorldFile {
         let hosts = self.hosts.iter().map(|host| (&host.name, host.bmc, host.plug));
         let machines =
             self.machines.iter().map(|machine| (&machine.name, machine.bmc, machine.plug));
+
         let mut switches = Vec::new();
         for (name, has_bmc, has_plug) in hosts.chain(machines) {
             if has_bmc {

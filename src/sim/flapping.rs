@@ -84,6 +84,7 @@ impl Flapping {
         {
             self.may_retry(now, guest);
         }
+
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
             self.forget_requests();
@@ -104,6 +105,7 @@ impl Flapping {
             return;
         }
         let Some(guest) = guest else { return };
+
         if !worked {
             self.unstopped.insert(guest);
         } else if self.unstopped.remove(&guest) {
@@ -116,12 +118,15 @@ impl Flapping {
         let span = if self.informed { COMPARED_WITHIN } else { COMPARED_WITHIN_UNINFORMED };
         let requests = self.requests.entry(guest).or_default();
         requests.retain(|(at, _)| *at + span > now);
+
         let retried = self.retries.remove(&guest).is_some_and(|from| from <= now);
         if retried && matches!(action, GuestAction::Move { .. }) {
             requests.pop_if(|(_, last)| *last == action);
         }
+
         let before = requests.iter().rfind(|(_, earlier)| *earlier == action).map(|(at, _)| *at);
         requests.push((now, action.clone()));
+
         let before = before?.strftime("%H:%M:%S");
         let again = now.strftime("%H:%M:%S");
         self.reported.insert(guest).then(|| {
@@ -165,17 +170,20 @@ guests:
             if path.is_empty() {
                 world.add_script(vec![Scripted::after(Duration::ZERO, Event::Noout(true))]);
             } else {
-                let form = form.iter().map(|(name, value)| ((*name).into(), (*value).into()));
                 let request = ApiRequest {
                     method: "POST".into(),
                     path: format!("/nodes/{path}"),
                     query: vec![],
-                    form: form.collect(),
+                    form: form
+                        .iter()
+                        .map(|(name, value)| ((*name).into(), (*value).into()))
+                        .collect(),
                     authorization: Some(format!("PVEAPIToken={DEFAULT_TOKEN}={DEFAULT_SECRET}")),
                 };
                 let response = answer(world, &"a".into(), &request);
                 assert_eq!(response.status, 200, "{path}: {response:?}");
             }
+
             world.advance_to(world.now() + Duration::from_secs(90));
             found.push(world.tally().broken.contains_key(&SafetyRule::Flapping));
         }
@@ -193,10 +201,12 @@ guests:
         ] {
             let mut world = World::read(WORLD).unwrap();
             world.has_news();
+
             assert_eq!(flaps(&mut world, calls), expected, "{calls:?}");
             let reported = &world.tally().promises_broken;
             assert!(reported.len() < 2, "each guest is reported once: {reported:?}");
         }
+
         let mut world = World::read(WORLD).unwrap();
         assert_eq!(flaps(&mut world, &[STOP, START, STOP]), [false; 3], "commands are not seen");
     }
@@ -206,6 +216,7 @@ guests:
     fn a_failure_that_repeats_itself_is_no_new_reason() {
         let mut world = World::read(WORLD).unwrap();
         world.has_news();
+
         for expected in [false, false, true] {
             world.apply_event(&Event::HibernationFails(Vmid(100)));
             assert_eq!(flaps(&mut world, &[HIBERNATE]), [expected]);
@@ -217,6 +228,7 @@ guests:
         let mut world = World::read(WORLD).unwrap();
         world.has_news();
         world.apply_event(&Event::TaskIdle { kind: "qmsuspend".into(), guest: None });
+
         let calls = [HIBERNATE, STOP_MANAGED, START_MANAGED, HIBERNATE, STOP_MANAGED];
         assert_eq!(flaps(&mut world, &calls), [false; 5]);
     }
@@ -225,6 +237,7 @@ guests:
     fn after_a_new_reason_the_same_failure_explains_one_more_try() {
         let mut world = World::read(WORLD).unwrap();
         world.has_news();
+
         for _ in 0..2 {
             world.apply_event(&Event::HibernationFails(Vmid(100)));
             assert_eq!(flaps(&mut world, &[EVENT, HIBERNATE]), [false; 2]);

@@ -22,8 +22,9 @@ impl World {
     pub fn state(&self) -> String {
         let (_, hardware) =
             self.hardware.fork().expect("clusters with real daemons are never compared");
-        let host = |host: &Host| Host { boot: 0, next_pid: 0, ..host.clone() };
-        let hosts: Vec<Host> = self.hosts.values().map(host).collect();
+        let hosts: Vec<Host> =
+            self.hosts.values().map(|host| Host { boot: 0, next_pid: 0, ..host.clone() }).collect();
+
         // Task ids depend on the order of arrival, so their positions stand for them.
         let positions: BTreeMap<TaskId, usize> = self.tasks.keys().copied().zip(0..).collect();
         let task = |task: &Task| {
@@ -32,6 +33,7 @@ impl World {
             (task.upid.clone(), task.ended.clone(), task.forgotten, while_running)
         };
         let tasks: Vec<_> = self.tasks.values().map(task).collect();
+
         let due = |((at, _), due): (&(jiff::Timestamp, u64), &QueuedEvent)| {
             let what = match due {
                 // Steps queued for an earlier boot never run.
@@ -54,6 +56,7 @@ impl World {
             Some((*at, what))
         };
         let due: Vec<_> = self.due.iter().filter_map(due).collect();
+
         let history = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
         let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
@@ -82,10 +85,12 @@ mod tests {
         let mut original = World::reference();
         original.apply_event(&Event::Press("host3".into()));
         let mut fork = original.clone();
+
         for world in [&mut original, &mut fork] {
             world.advance_to(world.now() + Duration::from_secs(600));
         }
         assert_eq!(original.state(), fork.state());
+
         fork.apply_event(&Event::Crash("host3".into()));
         assert_ne!(original.state(), fork.state());
     }

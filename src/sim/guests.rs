@@ -196,6 +196,7 @@ impl Guest {
             let rate = if self.load_pauses() { 0 } else { rate };
             if runs { last.as_ref().map_or(0, before) + rate * passed / 1_000 } else { 0 }
         };
+
         GuestReport {
             at: now,
             status: self.shown_state(now).word(),
@@ -301,6 +302,7 @@ impl Guest {
             GuestKind::Ct => format!("CT{}", file.vmid),
         };
         let ha = file.ha.as_deref().and_then(Ha::requested);
+
         Guest {
             vmid: file.vmid,
             kind: file.kind,
@@ -361,10 +363,12 @@ impl World {
         let guest = Guest::new(file, &self.hosts[&file.host], self.now);
         self.guests.insert(guest.vmid, guest);
         self.follow_rhythm(file.vmid);
+
         // A guest gets into the state `error` only after the HA agent has tried to start it.
         if file.ha.as_deref() == Some("error") {
             self.note_ha_agent_work(file.vmid);
         }
+
         if !file.habits.is_empty() {
             let on_demand = file.state == GuestState::Stopped;
             let routine = Routine { habits: file.habits.clone(), on_demand };
@@ -375,13 +379,16 @@ impl World {
 
     /// The volumes on local storages in the guest's `config`, each as key, volume and whole line.
     pub(crate) fn local_lines<'a>(&self, guest: &'a Guest) -> Vec<(&'a str, &'a str, &'a str)> {
-        let local = |(key, line): (&'a String, &'a String)| {
-            let volume = line.split(',').next().unwrap_or("");
-            let (storage, _) = volume.split_once(':')?;
-            let known = self.storages.contains_key(storage) && !self.is_shared(storage);
-            known.then_some((key.as_str(), volume, line.as_str()))
-        };
-        guest.config.iter().filter_map(local).collect()
+        guest
+            .config
+            .iter()
+            .filter_map(|(key, line)| {
+                let volume = line.split(',').next().unwrap_or("");
+                let (storage, _) = volume.split_once(':')?;
+                let known = self.storages.contains_key(storage) && !self.is_shared(storage);
+                known.then_some((key.as_str(), volume, line.as_str()))
+            })
+            .collect()
     }
 
     /// Unlike the state of a TPM and a cloud-init drive, PVE counts EFI variables as a local disk.
@@ -395,16 +402,26 @@ impl World {
         if guest.replicated_to.contains(to) {
             return 1;
         }
-        let local_disks = guest.disks.iter().filter(|disk| !self.is_shared(&disk.storage));
-        let mut bytes: u64 = local_disks.map(|disk| disk.gib << 30).sum();
+
+        let mut bytes: u64 = guest
+            .disks
+            .iter()
+            .filter(|disk| !self.is_shared(&disk.storage))
+            .map(|disk| disk.gib << 30)
+            .sum();
         if self.has_local_efi_disk(guest) {
             bytes += 4 << 20;
         }
+
         // PVE copies a container's volume on a local storage even if it is marked as shared.
         if guest.kind == GuestKind::Ct {
-            let lines = self.local_lines(guest).into_iter();
-            let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
-            bytes += sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
+            let gib: u64 = self
+                .local_lines(guest)
+                .into_iter()
+                .filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'))
+                .filter_map(|(gib, _)| gib.parse::<u64>().ok())
+                .sum();
+            bytes += gib * (1 << 30);
         }
         bytes
     }

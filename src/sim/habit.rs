@@ -80,6 +80,7 @@ impl Habit {
         if !planned || random.f64() >= self.chance.0 {
             return None;
         }
+
         let mut up_to = |most: Duration| {
             SignedDuration::from_secs(((random.f64() * 2.0 - 1.0) * most.as_secs_f64()) as i64)
         };
@@ -152,6 +153,7 @@ impl Habits {
     pub fn between(&self, guest: Vmid, from: Timestamp, until: Timestamp) -> Vec<Occurrence<'_>> {
         let date = |at: Timestamp| at.to_zoned(self.zone.clone()).date();
         let habits = self.routines.get(&guest).map_or(&[][..], |routine| &routine.habits);
+
         let mut found = Vec::new();
         for (habit, number) in habits.iter().zip(0..) {
             let first = date(from - habit.lasting.0 - 2 * VARIES_AT_MOST);
@@ -162,6 +164,7 @@ impl Habits {
                 found.extend(times.map(|(from, until)| Occurrence { from, until, habit }));
             }
         }
+
         found.retain(|occurrence| occurrence.until > from && occurrence.from < until);
         found
     }

@@ -95,8 +95,7 @@ pub trait Hardware: Send {
     }
     /// Whether `host` lists `other` as a member.
     fn sees(&self, host: &HostName, other: &HostName) -> bool {
-        let view = self.view(host);
-        view.is_some_and(|view| view.members.iter().any(|member| member.host == *other))
+        self.view(host).is_some_and(|view| view.members.iter().any(|member| member.host == *other))
     }
     /// Applies one of the rare changes.
     fn turn(&mut self, change: &QuorumChange, at: Timestamp);
@@ -202,11 +201,12 @@ impl ComputedQuorum {
         wait_for_all: bool,
         config_version: u64,
     ) -> ComputedQuorum {
-        let hosts = hosts.iter().map(|(name, number, votes)| {
-            (name.clone(), Node::new(*number, *votes, config_version))
-        });
+        let hosts = hosts
+            .iter()
+            .map(|(name, number, votes)| (name.clone(), Node::new(*number, *votes, config_version)))
+            .collect();
         ComputedQuorum {
-            hosts: hosts.collect(),
+            hosts,
             device,
             wait_for_all,
             two_node: false,
@@ -234,6 +234,7 @@ impl ComputedQuorum {
     fn read_file(&mut self, host: &HostName) {
         let is_newest = self.hosts[host].file_version == self.file_version;
         let expected = self.expected_by_file(is_newest);
+
         let node = self.node(host);
         node.config_version = node.file_version;
         node.expected = expected;
@@ -256,9 +257,11 @@ impl ComputedQuorum {
     /// noticed.
     fn members_of(&self, partition: usize) -> BTreeSet<HostName> {
         let counted = |node: &Node| node.running || node.noticed_at.is_some();
-        let here =
-            self.hosts.iter().filter(|(_, node)| counted(node) && node.partition == partition);
-        here.map(|(name, _)| name.clone()).collect()
+        self.hosts
+            .iter()
+            .filter(|(_, node)| counted(node) && node.partition == partition)
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     /// Whether the QDevice server votes for `members`.
@@ -266,6 +269,7 @@ impl ComputedQuorum {
         let Some(device) = self.device.as_ref().filter(|device| device.server_alive) else {
             return false;
         };
+
         let lowest = |group: &BTreeSet<HostName>| {
             group.iter().map(|host| self.hosts[host].number).min().unwrap_or(u32::MAX)
         };
@@ -276,11 +280,13 @@ impl ComputedQuorum {
             .map(|partition| self.members_of(partition))
             .filter(|group| group != members)
             .collect();
+
         if device.ffsplit {
             // ffsplit refuses to work unless every host has one vote and the device has one too.
             if device.votes != Some(1) || self.hosts.values().any(|node| node.votes != 1) {
                 return false;
             }
+
             match (members.len() * 2).cmp(&self.hosts.len()) {
                 Ordering::Greater => true,
                 Ordering::Less => false,
@@ -344,12 +350,14 @@ impl ComputedQuorum {
             })
             .cloned()
             .collect();
+
         for host in running {
             let total = self.total(host);
             let quorum = self.quorum(host);
             let sees_all = total == self.hosts[host].expected;
             let waits_for_all = self.wait_for_all;
             let met = met_quorate.contains(host);
+
             let node = self.node(host);
             node.seen_all |= sees_all || met || !waits_for_all;
             node.quorate = total >= quorum && node.seen_all;
@@ -359,8 +367,7 @@ impl ComputedQuorum {
     }
 
     fn names(&self, which: impl Fn(&Node) -> bool) -> Vec<HostName> {
-        let matching = self.hosts.iter().filter(|(_, node)| which(node));
-        matching.map(|(name, _)| name.clone()).collect()
+        self.hosts.iter().filter(|(_, node)| which(node)).map(|(name, _)| name.clone()).collect()
     }
 
     /// Votes that the device casts for this host.
@@ -371,8 +378,9 @@ impl ComputedQuorum {
     }
 
     fn total(&self, host: &HostName) -> u32 {
-        let members = self.hosts[host].members.iter();
-        members.map(|name| self.hosts[name].votes).sum::<u32>() + self.cast_for(host)
+        let of_members: u32 =
+            self.hosts[host].members.iter().map(|name| self.hosts[name].votes).sum();
+        of_members + self.cast_for(host)
     }
 
     fn quorum(&self, host: &HostName) -> u32 {
@@ -396,6 +404,7 @@ impl ComputedQuorum {
                 node.thrown_out_at = Some(at + THROWN_OUT_AFTER);
             }
         }
+
         let newest = self.file_version;
         for host in self.names(|node| node.compared && node.thrown_out_at.is_none()) {
             self.node(&host).file_version = newest;
@@ -433,6 +442,7 @@ impl ComputedQuorum {
 impl Hardware for ComputedQuorum {
     fn power_on(&mut self, host: &HostName, at: Timestamp) {
         self.read_file(host);
+
         let node = self.node(host);
         node.running = true;
         node.noticed_at = None;
@@ -441,6 +451,7 @@ impl Hardware for ComputedQuorum {
         node.seen_all = false;
         node.quorate = false;
         node.members.clear();
+
         self.compare_versions(at);
         self.recount();
     }
@@ -460,6 +471,7 @@ impl Hardware for ComputedQuorum {
     fn view(&self, host: &HostName) -> Option<CorosyncReport> {
         let node = self.hosts.get(host).filter(|node| node.running)?;
         let cast = self.cast_for(host);
+
         let device_column = |name: &HostName| {
             self.device.as_ref()?;
             let other = &self.hosts[name];
@@ -480,7 +492,11 @@ impl Hardware for ComputedQuorum {
             })
             .collect();
         members.sort_by_key(|member| member.number);
-        let mut flags = Vec::from_iter(self.two_node.then_some("2Node"));
+
+        let mut flags = Vec::new();
+        if self.two_node {
+            flags.push("2Node");
+        }
         if node.quorate {
             flags.push("Quorate");
         }
@@ -490,6 +506,7 @@ impl Hardware for ComputedQuorum {
         if self.device.is_some() && node.device_daemon {
             flags.push("Qdevice");
         }
+
         let highest = node.members.iter().map(|name| self.hosts[name].expected).max();
         Some(CorosyncReport {
             quorate: node.quorate,
@@ -563,25 +580,27 @@ impl Hardware for ComputedQuorum {
                 self.power_on(host, at);
             }
         }
+
         self.compare_versions(at);
         self.recount();
     }
 
     fn next_change_at(&self) -> Option<Timestamp> {
-        let both = |node: &Node| [node.noticed_at, node.thrown_out_at];
-        self.hosts.values().flat_map(both).flatten().min()
+        self.hosts.values().flat_map(|node| [node.noticed_at, node.thrown_out_at]).flatten().min()
     }
 
     fn advance_to(&mut self, at: Timestamp) {
         let due = |instant: Option<Timestamp>| instant.is_some_and(|when| when <= at);
         let noticed = self.names(|node| due(node.noticed_at));
         let thrown_out = self.names(|node| due(node.thrown_out_at));
+
         for host in &noticed {
             self.node(host).noticed_at = None;
         }
         for host in &thrown_out {
             self.stop(host);
         }
+
         if !noticed.is_empty() || !thrown_out.is_empty() {
             self.recount();
         }
@@ -629,12 +648,16 @@ mod tests {
     fn with_votes_three_one_one_only_the_first_host_is_quorate_alone() {
         let [host1, host2, host3, _] = names();
         let mut hardware = hardware(&[3, 1, 1], None, false);
+
         hardware.power_on(&host1, START);
         assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
+
         all_on(&mut hardware);
         assert_eq!(vote_count(&hardware, 2), (5, 5, 3, true));
+
         hardware.power_off(&host1, START);
         assert_eq!(vote_count(&hardware, 1), (5, 2, 3, false));
+
         hardware.power_on(&host1, START);
         hardware.power_off(&host2, START);
         hardware.power_off(&host3, START);
@@ -646,8 +669,10 @@ mod tests {
         let [_, _, three, _] = names();
         let mut hardware = hardware(&[1, 1, 1], None, false);
         all_on(&mut hardware);
+
         hardware.cut(&three, START);
         assert_eq!(vote_count(&hardware, 0), (3, 3, 2, true));
+
         let noticed = hardware.next_change_at().expect("the others will notice");
         hardware.advance_to(noticed);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, true));
@@ -662,13 +687,17 @@ mod tests {
         let mut hardware = hardware(&[1, 1, 1], Some((false, Some(2))), false);
         all_on(&mut hardware);
         assert_eq!(vote_count(&hardware, 0), (5, 5, 3, true));
+
         hardware.power_off(&two, START);
         hardware.power_off(&three, START);
         assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
+
         hardware.turn(&QuorumChange::DeviceServer(false), START);
         assert_eq!(vote_count(&hardware, 0), (5, 1, 3, false));
+
         hardware.power_on(&two, START);
         assert_eq!(vote_count(&hardware, 0), (5, 2, 3, false));
+
         hardware.power_on(&three, START);
         assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
         assert_eq!(hardware.view(&three).unwrap().device, Some((0, Some(2))));
@@ -678,12 +707,15 @@ mod tests {
     fn ffsplit_always_gives_its_vote_to_one_half() {
         let mut four = hardware(&[1, 1, 1, 1], Some((true, Some(1))), false);
         all_on(&mut four);
+
         let [host1, host2, host3, _] = names();
         four.power_off(&host1, START);
         four.power_off(&host2, START);
         assert_eq!(vote_count(&four, 2), (5, 3, 3, true));
+
         four.power_off(&host3, START);
         assert_eq!(vote_count(&four, 3), (5, 1, 3, false));
+
         // Uneven votes: the daemon gives up, but its vote still counts as expected.
         let mut uneven = hardware(&[3, 1, 1], Some((true, Some(1))), false);
         all_on(&mut uneven);
@@ -696,13 +728,17 @@ mod tests {
     fn wait_for_all_applies_again_after_a_loss_of_quorum() {
         let [host1, host2, host3, _] = names();
         let mut hardware = hardware(&[1, 1, 1], None, true);
+
         hardware.power_on(&host1, START);
         hardware.power_on(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false));
+
         hardware.power_on(&host3, START);
         assert_eq!(vote_count(&hardware, 0), (3, 3, 2, true));
+
         hardware.power_off(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, true));
+
         hardware.power_off(&host3, START);
         hardware.power_on(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false), "all votes are needed again");
@@ -715,11 +751,14 @@ mod tests {
         all_on(&mut hardware);
         hardware.power_off(&three, START);
         hardware.turn(&QuorumChange::RaiseConfig, START);
+
         hardware.power_on(&three, START);
         assert_eq!(hardware.view(&three).unwrap().members.len(), 3);
+
         hardware.advance_to(START + THROWN_OUT_AFTER);
         assert!(hardware.view(&three).is_none());
         assert_eq!(vote_count(&hardware, 0), (5, 4, 3, true));
+
         hardware.turn(&QuorumChange::CopyConfig(three.clone()), START + THROWN_OUT_AFTER);
         assert_eq!(hardware.next_change_at(), None, "it stays");
         assert_eq!(hardware.view(&three).unwrap().members.len(), 3);
@@ -731,17 +770,21 @@ mod tests {
         let mut hardware = hardware(&[1, 1, 1], None, false);
         all_on(&mut hardware);
         hardware.power_off(&two, START);
+
         hardware.turn(&QuorumChange::EditVotes(three.clone(), 3), START);
         assert_eq!(vote_count(&hardware, 2), (3, 2, 2, true));
         assert_eq!((hardware.config_version(&three), hardware.file_version(&three)), (1, 2));
+
         // It was off and has the old file, which is also the version that the running hosts use.
         hardware.power_on(&two, START);
         assert_eq!((hardware.next_change_at(), hardware.file_version(&two)), (None, 2));
+
         hardware.power_off(&three, START);
         hardware.power_on(&three, START);
         assert_eq!(vote_count(&hardware, 0), (5, 5, 3, true));
         // Only a starting host compares versions: the others stay, each with its own.
         assert_eq!((hardware.next_change_at(), hardware.config_version(&two)), (None, 1));
+
         hardware.turn(&QuorumChange::EditVotes(three.clone(), 1), START);
         hardware.turn(&QuorumChange::RaiseConfig, START);
         assert_eq!((vote_count(&hardware, 1), hardware.config_version(&two)), ((3, 3, 2, true), 4));
@@ -754,8 +797,10 @@ mod tests {
         all_on(&mut hardware);
         hardware.power_off(&two, START);
         hardware.power_off(&three, START);
+
         hardware.turn(&QuorumChange::Expect(1), START);
         assert_eq!(vote_count(&hardware, 0), (1, 1, 1, true));
+
         hardware.power_on(&two, START);
         assert_eq!(vote_count(&hardware, 0).0, 3);
     }

@@ -54,6 +54,7 @@ impl World {
     ) -> Option<Duration> {
         let Some(guest) = self.unlocked_running_guest(vmid) else { return Some(copying) };
         let shutdown = shutdown_time(guest);
+
         match (mode, guest.kind) {
             // PVE shows a frozen container as running.
             (BackupMode::Snapshot, _) | (BackupMode::Suspend, GuestKind::Ct) => Some(copying),
@@ -112,6 +113,7 @@ impl World {
             GuestKind::Vm => ("qmrollback", GuestChange::Start),
             GuestKind::Ct => ("vzrollback", GuestChange::StartTask),
         };
+
         let mut changes = vec![
             (Duration::ZERO, GuestChange::Stop),
             (MOMENT, GuestChange::Lock("rollback")),
@@ -151,6 +153,7 @@ impl World {
         if !self.hosts[&guest.host].phase.api_answers() {
             return;
         }
+
         let host = guest.host.clone();
         let who = format!("{} {vmid}", guest.kind);
         match (change, guest.run) {
@@ -171,6 +174,7 @@ impl World {
             (GuestChange::EmptyTask(kind), _) => self.run_task_for(vmid, kind, &[]),
             (GuestChange::StartTask, _) => _ = self.start_guest_as(&host, vmid, &Caller::root()),
         }
+
         self.update_qdevice_server();
         self.membership_changed();
     }

@@ -43,15 +43,16 @@ impl Job {
     ) -> Result<Job, String> {
         let id = entry.entry("id").or_insert_with(|| json!(format!("backup-{number}"))).clone();
         let id = id.as_str().unwrap_or("a backup").to_owned();
+
         let lasts = match entry.remove("lasts") {
             None => DEFAULT_DURATION,
-            Some(value) => {
-                let text = value.as_str().unwrap_or_default();
-                let length: Option<SignedDuration> = text.parse().ok();
-                let length = length.and_then(|length| Duration::try_from(length).ok());
-                length.ok_or(format!("`lasts` of {id} is not a length of time such as 20m"))?
-            }
+            Some(value) => value
+                .as_str()
+                .and_then(|text| text.parse::<SignedDuration>().ok())
+                .and_then(|length| Duration::try_from(length).ok())
+                .ok_or(format!("`lasts` of {id} is not a length of time such as 20m"))?,
         };
+
         let schedule = match entry.get("schedule").and_then(Value::as_str) {
             None => None,
             Some(text) => Some(
@@ -59,6 +60,7 @@ impl Job {
                     .ok_or(format!("the schedule `{text}` of {id} is not understood here"))?,
             ),
         };
+
         entry.entry("type").or_insert(json!("vzdump"));
         Ok(Job { entry, schedule, zone: zone.clone(), lasts })
     }
@@ -122,18 +124,20 @@ impl World {
 
     /// The guests of the remembered backups that ended well, each with that time.
     pub fn completed_backups(&self) -> impl Iterator<Item = (Timestamp, Vmid)> {
-        let backups = self.tasks.values().filter(|task| task.kind == "vzdump");
-        let succeeded = backups.filter_map(|task| {
-            let (at, _) = task.ended.as_ref().filter(|(_, exit_status)| exit_status == "OK")?;
-            Some((*at, &task.backed_up))
-        });
-        succeeded.flat_map(|(at, guests)| guests.iter().map(move |vmid| (at, *vmid)))
+        self.tasks
+            .values()
+            .filter(|task| task.kind == "vzdump")
+            .filter_map(|task| {
+                let (at, _) = task.ended.as_ref().filter(|(_, exit_status)| exit_status == "OK")?;
+                Some((*at, &task.backed_up))
+            })
+            .flat_map(|(at, guests)| guests.iter().map(move |vmid| (at, *vmid)))
     }
 
     /// Queues the next run of each job.
     pub(crate) fn schedule_backups(&mut self) {
-        for at in 0..self.backups.len() {
-            self.schedule_backup(at);
+        for index in 0..self.backups.len() {
+            self.schedule_backup(index);
         }
     }
 
@@ -142,10 +146,15 @@ impl World {
         if job.flag("enabled") == Some(false) {
             return;
         }
+
         if let Some(next) = job.next_run(self.now) {
             // Jobs that are due together begin in the order of their IDs.
-            let earlier = self.backups.iter().filter(|other| other.text("id") < job.text("id"));
-            let delay: Duration = earlier.map(|_| Duration::from_millis(1)).sum();
+            let delay: Duration = self
+                .backups
+                .iter()
+                .filter(|other| other.text("id") < job.text("id"))
+                .map(|_| Duration::from_millis(1))
+                .sum();
             self.queue_at(next + SCHEDULER_LATE + delay, QueuedEvent::Backup(index));
         }
     }
@@ -156,8 +165,10 @@ impl World {
         let Some((index, event)) = index.zip(CalendarEvent::parse(schedule)) else {
             return self.log_event(id, format!("is no backup job, or `{schedule}` is no schedule"));
         };
+
         self.backups[index].entry.insert("schedule".into(), schedule.into());
         self.backups[index].schedule = Some(event);
+
         self.due.retain(|_, event| !matches!(event, QueuedEvent::Backup(job) if *job == index));
         self.schedule_backup(index);
     }
@@ -165,7 +176,8 @@ impl World {
     pub(crate) fn start_scheduler(&mut self, host: &HostName) {
         self.host_mut(host).scheduler_since = Some(self.now);
         let missed = std::mem::take(&mut self.host_mut(host).missed_jobs);
-        let mut jobs = Vec::from_iter(missed.into_iter().map(|index| self.backups[index].clone()));
+        let mut jobs: Vec<_> =
+            missed.into_iter().map(|index| self.backups[index].clone()).collect();
         jobs.sort_by(|left, right| left.text("id").cmp(&right.text("id")));
         for job in jobs {
             self.run_backup_on(&job, host);
@@ -176,11 +188,14 @@ impl World {
     pub(crate) fn run_backup(&mut self, index: usize) {
         let job = self.backups[index].clone();
         let due = self.now - SCHEDULER_LATE;
-        for name in Vec::from_iter(self.hosts.keys().cloned()) {
+
+        let names: Vec<_> = self.hosts.keys().cloned().collect();
+        for name in names {
             let host = self.host_mut(&name);
             if job.text("node").is_some_and(|node| node != host.node) {
                 continue;
             }
+
             let repeats = job.flag("repeat-missed") == Some(true);
             let is_scheduled = host.scheduler_since.is_some_and(|since| since <= due || repeats);
             if is_scheduled && host.phase.api_answers() {
@@ -189,6 +204,7 @@ impl World {
                 host.missed_jobs.insert(index);
             }
         }
+
         self.schedule_backup(index);
     }
 
@@ -201,6 +217,7 @@ impl World {
         if guest_count == 0 && !job.is_for_all() {
             return;
         }
+
         match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
             None if guest_count == 0 => self.back_up(host, guests, mode, Duration::ZERO),
             None => {
@@ -226,8 +243,8 @@ impl World {
         let excluded = job.numbers("exclude");
         let all = job.is_for_all();
         let pool = job.text("pool");
-        let here = self.guests().filter(|guest| guest.host == *host);
-        let selected = here.filter(|guest| {
+
+        let selected = self.guests().filter(|guest| guest.host == *host).filter(|guest| {
             let number = guest.vmid.0;
             let by_all = all && !excluded.contains(&number);
             let by_pool = pool.is_some() && guest.pool.as_deref() == pool;
@@ -270,10 +287,12 @@ backups:
     #[test]
     fn jobs_are_listed_with_their_next_run_and_run_on_each_host() {
         let mut world = World::read(WORLD).expect("a world");
+
         let jobs = get(&mut world, "/cluster/backup");
         assert_eq!(jobs[0]["id"], "nightly");
         assert_eq!(jobs[0]["next-run"], 1_767_592_800, "2026-01-05T06:00:00Z");
         assert_eq!((&jobs[0]["type"], jobs[0].get("lasts")), (&json!("vzdump"), None));
+
         let six: Timestamp = "2026-01-05T06:00:00Z".parse().expect("an instant");
         world.advance_to(six + Duration::from_secs(60));
         let tasks = get(&mut world, "/cluster/tasks");
@@ -288,6 +307,7 @@ backups:
             ["\"a\" \"-\"", "\"b\" \"OK\"", "\"b\" \"could not activate storage 'pbs'\""];
         assert_eq!(reported, expected.map(str::to_owned).into());
         assert_eq!(get(&mut world, "/cluster/backup")[0]["next-run"], 1_767_679_200);
+
         world.advance_to(six + Duration::from_secs(660));
         let running = world.running_tasks(&"a".into()).count();
         assert_eq!(running, 0, "it is over after ten minutes");

@@ -157,6 +157,7 @@ mod tests {
             .collect();
         let hosts = "hosts:\n  - name: host1\n    votes: 3\n  - name: host2\n";
         let whole = example.replace("hosts:\n", hosts).replace("guests: [203]", "guests: [201]");
+
         let world = World::read(&whole).unwrap();
         assert_eq!(world.hosts().count(), 3);
     }
@@ -167,6 +168,7 @@ mod tests {
         let manual = include_str!("../../docs/stories.md");
         let words: BTreeSet<&str> =
             manual.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).collect();
+
         let missing: Vec<&&str> = [
             events(),
             script::names::<file::HostFile>(),
@@ -180,6 +182,7 @@ mod tests {
         .flatten()
         .filter(|word| !words.contains(**word))
         .collect();
+
         assert!(missing.is_empty(), "docs/stories.md lacks {missing:?}");
     }
 

@@ -12,12 +12,18 @@ impl World {
         let Some(rhythm) = self.guests.get_mut(&vmid).map(|guest| &mut guest.rhythm) else {
             return;
         };
+
         rhythm.between_bursts = rhythm.bursts.is_some_and(|bursts| !bursts.has_load(now));
         let spike = rhythm.spikes.filter(|spikes| spikes.cycle().has_load(now));
         rhythm.spike_cpu = spike.map_or(0.0, |spikes| spikes.cpu.0);
-        let cycles = rhythm.bursts.into_iter().chain(rhythm.spikes.map(|spikes| spikes.cycle()));
-        let next = cycles.map(|cycle| cycle.next_edge(now)).min();
-        let next = next.and_then(|second| Timestamp::from_second(second).ok());
+
+        let next = rhythm
+            .bursts
+            .into_iter()
+            .chain(rhythm.spikes.map(|spikes| spikes.cycle()))
+            .map(|cycle| cycle.next_edge(now))
+            .min()
+            .and_then(|second| Timestamp::from_second(second).ok());
         let queued = std::mem::replace(&mut rhythm.next_edge, next);
         if let Some(next) = next.filter(|next| Some(*next) != queued) {
             self.queue_at(next, QueuedEvent::Rhythm(vmid));
@@ -47,6 +53,7 @@ script:
     #[test]
     fn bursts_and_spikes_load_a_guest_for_their_share_of_the_time() {
         let mut world = World::read(WORLD).unwrap();
+
         let mut loaded_seconds = [0; 3];
         for _ in 0..6 * 360 {
             world.advance_to(world.now() + Duration::from_secs(10));
@@ -54,6 +61,7 @@ script:
                 *seconds += if guest.cpu_share() > 0.1 { 10 } else { 0 };
             }
         }
+
         assert_eq!(loaded_seconds, [15 * 20, 6 * 60, 12 * 60]);
     }
 

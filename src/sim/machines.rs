@@ -81,8 +81,10 @@ impl Machine {
 
     /// The kinds of its running tasks, and when each began.
     pub(crate) fn running(&self, now: Timestamp) -> impl Iterator<Item = (&str, Timestamp)> {
-        let running = self.tasks.iter().filter(move |(_, _, until)| now < *until);
-        running.map(|(kind, since, _)| (kind.as_str(), *since))
+        self.tasks
+            .iter()
+            .filter(move |(_, _, until)| now < *until)
+            .map(|(kind, since, _)| (kind.as_str(), *since))
     }
 }
 
@@ -99,9 +101,14 @@ impl ExternalDevices {
             };
             devices.ways.insert(name, way);
         }
+
         for machine in &file.machines {
-            let jobs = machine.jobs.iter().zip(1..);
-            let jobs = jobs.map(|(job, nth)| Ok((Job::read(job.clone(), nth, zone)?, file.start)));
+            let jobs = machine
+                .jobs
+                .iter()
+                .zip(1..)
+                .map(|(job, nth)| Ok((Job::read(job.clone(), nth, zone)?, file.start)))
+                .collect::<Result<_, String>>()?;
             let machine = Machine {
                 name: machine.name.clone(),
                 phase: if machine.state == Power::On { Phase::Up } else { Phase::Off },
@@ -109,7 +116,7 @@ impl ExternalDevices {
                 boot: 0,
                 booted_at: file.start - Duration::from_secs(86_400),
                 tasks: Vec::new(),
-                jobs: jobs.collect::<Result<_, String>>()?,
+                jobs,
                 packets_to_lose: 0,
                 slower_by: Duration::ZERO,
                 no_boot: false,
@@ -126,8 +133,13 @@ impl ExternalDevices {
 impl World {
     pub(crate) fn set_devices(&mut self, devices: ExternalDevices) {
         self.devices = devices;
-        let on = self.machines().filter(|machine| machine.phase == Phase::Up);
-        for name in on.map(|machine| machine.name.clone()).collect::<Vec<_>>() {
+
+        let running: Vec<_> = self
+            .machines()
+            .filter(|machine| machine.phase == Phase::Up)
+            .map(|machine| machine.name.clone())
+            .collect();
+        for name in running {
             self.queue_next_job(&name);
         }
     }
@@ -143,8 +155,10 @@ impl World {
 
     /// The state of a host or machine.
     pub fn phase(&self, name: &HostName) -> Option<Phase> {
-        let machine = || self.devices.machines.get(name).map(|machine| machine.phase);
-        self.hosts.get(name).map(|host| host.phase).or_else(machine)
+        self.hosts
+            .get(name)
+            .map(|host| host.phase)
+            .or_else(|| self.devices.machines.get(name).map(|machine| machine.phase))
     }
 
     /// The address of a host; a machine goes by its name.
@@ -175,14 +189,16 @@ impl World {
         if self.phase(name) != Some(Phase::Off) || !self.has_power(name) {
             return;
         }
+
         self.log_event(name.as_str(), format!("is switched on by {by}"));
         if self.hosts.contains_key(name) {
             return self.power_on(name);
         }
+
         let now = self.now;
         let machine = self.machine(name);
-        let takes = Duration::from_secs(machine.file.boot_seconds.into());
-        let takes = takes + std::mem::take(&mut machine.slower_by);
+        let takes = Duration::from_secs(machine.file.boot_seconds.into())
+            + std::mem::take(&mut machine.slower_by);
         machine.phase = Phase::Firmware;
         machine.booted_at = now + firmware_takes(takes);
         machine.boot += 1;
@@ -200,6 +216,7 @@ impl World {
         if !changes {
             return;
         }
+
         self.changes += 1;
         if let Some(host) = self.hosts.get_mut(name) {
             host.mains = on;
@@ -208,6 +225,7 @@ impl World {
             self.tally.wakes += 1;
             return self.switch_on(name, "its socket");
         }
+
         self.log_event(name.as_str(), "its socket is switched off");
         if self.phase(name) != Some(Phase::Off) {
             self.broken(
@@ -265,10 +283,12 @@ impl World {
         if matches!(stage, MachineStage::PlugTimer) && self.devices.timers.get(name) == Some(&now) {
             return self.end_plug_timer(name);
         }
+
         let Some(machine) = self.devices.machines.get_mut(name) else { return };
         if machine.boot != boot {
             return;
         }
+
         match stage {
             MachineStage::Serves => {
                 machine.phase = Phase::Up;
@@ -284,6 +304,7 @@ impl World {
                         begun.push((job.text("id").unwrap_or_default().to_owned(), job.lasts));
                     }
                 }
+
                 for (kind, lasts) in begun {
                     self.begin_machine_task(name, &kind, lasts);
                 }
@@ -306,6 +327,7 @@ impl World {
         let now = self.now;
         let up = self.devices.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
         let Some(machine) = up else { return };
+
         machine.tasks.retain(|(_, _, until)| now < *until + TASKS_KEPT);
         machine.tasks.push((kind.to_owned(), now, now + lasts));
         self.log_event(name.as_str(), format!("begins a task: {kind}"));
@@ -333,6 +355,7 @@ impl World {
         if let Some(harm) = self.harm_of_shutdown(name) {
             self.broken(SafetyRule::Guests, format!("{name} was asked to power off while {harm}"));
         }
+
         self.tally.power_offs += 1;
         self.changes += 1;
         self.log_event(name.as_str(), "shuts down");
@@ -350,11 +373,16 @@ impl World {
                 return Some(format!("its task {kind} ran"));
             }
         }
+
         for guest in self.guests.values() {
             let runs = guest.run != GuestRunState::Stopped && is_old_enough_to_see(guest.since);
-            let mut storages =
-                guest.disks.iter().filter_map(|disk| self.storages.get(&disk.storage));
-            if runs && storages.any(|storage| storage.file.served_by.as_ref() == Some(name)) {
+            if runs
+                && guest
+                    .disks
+                    .iter()
+                    .filter_map(|disk| self.storages.get(&disk.storage))
+                    .any(|storage| storage.file.served_by.as_ref() == Some(name))
+            {
                 return Some(format!("guest {} used its storage", guest.vmid));
             }
         }
@@ -370,6 +398,7 @@ impl World {
         };
         let addressed: Vec<HostName> =
             self.machines().filter(is_addressed).map(|machine| machine.name.clone()).collect();
+
         let mut woken = Vec::new();
         for name in addressed {
             let machine = self.machine(&name);
@@ -391,6 +420,7 @@ impl World {
             return false;
         }
         let Some(name) = event.hosts().first().copied() else { return false };
+
         match event {
             Event::Cut(_) => _ = self.devices.powerless.insert(name.clone()),
             Event::MainsBack(_) => _ = self.devices.powerless.remove(name),
@@ -400,6 +430,7 @@ impl World {
             }
             _ => {}
         }
+
         if !self.devices.machines.contains_key(name) {
             // A host whose plug is switched off does not notice that the mains are back.
             return matches!(event, Event::MainsBack(_)) && !self.has_power(name);

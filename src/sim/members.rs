@@ -18,12 +18,14 @@ impl World {
             self.log_event("owner", format!("could not add {name} to the cluster"));
             return;
         };
+
         let keys = json!({
             "name": name, "mac": mac, "starts_with_power": true,
             "version": member.version, "qemu": member.qemu, "bridges": member.bridges,
         });
         let file: HostFile = serde_json::from_value(keys).expect("these are keys of a host");
         let number = self.hosts().map(|host| host.number).max().unwrap_or_default() + 1;
+
         self.hosts.insert(name.clone(), Host::new(&file, number));
         self.log_event("owner", format!("added {name} to the cluster"));
         self.hardware.turn(&QuorumChange::AddNode(name.clone(), number), self.now);
@@ -41,6 +43,7 @@ impl World {
             self.log_event("owner", format!("could not remove {name} from the cluster"));
             return;
         }
+
         self.hosts.remove(name);
         self.tasks.retain(|_, task| task.host != *name);
         self.due.retain(|_, due| match due {
@@ -54,6 +57,7 @@ impl World {
         for guest in self.guests.values_mut() {
             guest.ha_likes.remove(name);
         }
+
         self.log_event("owner", format!("removed {name} from the cluster"));
         self.hardware.turn(&QuorumChange::DeleteNode(name.clone()), self.now);
         self.membership_changed();
@@ -72,8 +76,11 @@ hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }]
 guests: [{ vmid: 100, kind: vm, host: host1, ha: started, ha_likes: { host1: 1, host2: 2 } }]
 ";
         let mut world = World::read(home).unwrap();
+
         world.delete_node(&"host2".into());
-        let liked = world.guests().flat_map(|guest| guest.ha_likes.keys());
-        assert_eq!(Vec::from_iter(liked.map(HostName::as_str)), ["host1"]);
+
+        let liked: Vec<_> =
+            world.guests().flat_map(|guest| guest.ha_likes.keys()).map(HostName::as_str).collect();
+        assert_eq!(liked, ["host1"]);
     }
 }

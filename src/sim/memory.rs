@@ -125,6 +125,7 @@ impl<C: SimClock> MemoryTransport<C> {
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let to = &call.to;
         world.count_request_to_missing(to, call.method.as_str(), &call.path);
+
         match world.api_state(to) {
             ApiState::Refuses => {
                 let fault = TransportError::Unreached(format!("{to} refused the connection"));
@@ -188,9 +189,11 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
             self.clock.pass_until(began + REFUSAL_DELAY).await;
             return Ok(reply);
         }
+
         let before = self.boot_of(&call.to);
         let (takes, outcome) = self.answer_now(&call);
         self.clock.pass_until(began + takes.min(call.limit)).await;
+
         if takes > call.limit {
             let to = &call.to;
             let limit = call.limit.as_secs_f64();
@@ -203,6 +206,7 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
                 }
             });
         }
+
         let response = outcome?;
         if self.boot_of(&call.to) != before {
             return Err(TransportError::Lost(format!("{} went away before it answered", call.to)));
@@ -242,17 +246,17 @@ impl Waker for MemoryWaker {
             .collect()
     }
 
-    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
-        if let Some(why) = self.send_error(ways) {
+    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
+        if let Some(why) = self.send_error(targets) {
             return Err(why);
         }
 
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let mut sent = 0;
-        for way in ways {
-            let mut frame = wake_on_lan::MagicPacket::new(&way.mac.0).magic_bytes().to_vec();
+        for target in targets {
+            let mut frame = wake_on_lan::MagicPacket::new(&target.mac.0).magic_bytes().to_vec();
             // The configuration names a credential; in memory the name itself is the password.
-            if let Some(password) = way
+            if let Some(password) = target
                 .password_credential
                 .as_ref()
                 .and_then(|text| text.parse::<spot_model::Mac>().ok())
@@ -262,7 +266,8 @@ impl Waker for MemoryWaker {
             world.magic_packet(&frame);
             sent += 1;
         }
-        let interface = ways.iter().filter_map(|way| way.interface.clone()).next();
+
+        let interface = targets.iter().find_map(|target| target.interface.clone());
         Ok(SentPackets {
             count: sent,
             interfaces: vec![interface.unwrap_or_else(|| "memory".into())],
@@ -308,6 +313,7 @@ mod tests {
             assert_eq!((reply.status, reply.reason.as_str()), (200, "OK"));
             let before = clock.now().monotonic;
             assert!(!before.is_zero());
+
             let path = "/nodes/host1/report";
             let reply = transport.send(call("host1", Method::Get, path, &[], 45)).await.unwrap();
             assert!(String::from_utf8_lossy(&reply.body).contains("Expected votes:   5"));
@@ -335,6 +341,7 @@ mod tests {
             let fault =
                 transport.send(call("host3", Method::Get, "/version", &[], 5)).await.unwrap_err();
             assert!(matches!(fault, TransportError::Unreached(_)), "{fault}");
+
             let path = "/nodes/host3/status";
             let reply = transport.send(call("host1", Method::Get, path, &[], 5)).await.unwrap();
             assert_eq!((reply.status, reply.reason.as_str()), (595, "No route to host"));
@@ -352,6 +359,7 @@ mod tests {
             let reply =
                 transport.send(call("host1", Method::Post, path, &params, 10)).await.unwrap();
             assert_eq!(reply.status, 200, "{}", String::from_utf8_lossy(&reply.body));
+
             let mut seen = Vec::new();
             for _ in 0..400 {
                 let now = {
@@ -366,6 +374,7 @@ mod tests {
                 let next = clock.now().monotonic + Duration::from_millis(100);
                 work = clock.sleep_until(next, work).await;
             }
+
             let migrate = Some("migrate".to_owned());
             assert_eq!(
                 seen,

@@ -51,15 +51,17 @@ impl World {
                 | TaskAction::Hibernate
                 | TaskAction::Migrate { restart: true, .. }
         );
+
         let harm = if *action == TaskAction::Start {
-            let missing = self.missing_dependency(guest);
-            missing.map(|other| (other, format!("guest {vmid} was started without guest {other}")))
+            self.missing_dependency(guest)
+                .map(|other| (other, format!("guest {vmid} was started without guest {other}")))
         } else if interrupts && guest.run != GuestRunState::Stopped {
-            let user = self.running_user_of(vmid);
-            user.map(|other| (other, format!("guest {vmid} was stopped under guest {other}")))
+            self.running_user_of(vmid)
+                .map(|other| (other, format!("guest {vmid} was stopped under guest {other}")))
         } else {
             None
         };
+
         match harm {
             Some((other, what)) if self.has_just_changed(other) => self.count_bad_luck(what),
             Some((_, what)) => self.broken(SafetyRule::Needs, what),
@@ -69,39 +71,52 @@ impl World {
 
     /// The other guests that serve the disks of `user`.
     fn storage_servers(&self, user: &Guest) -> Vec<Vmid> {
-        let storages = user.disks.iter().filter_map(|disk| self.storages.get(&disk.storage));
-        let servers = storages.filter_map(|storage| storage.file.served_by_guest);
-        servers.filter(|server| *server != user.vmid).collect()
+        user.disks
+            .iter()
+            .filter_map(|disk| self.storages.get(&disk.storage))
+            .filter_map(|storage| storage.file.served_by_guest)
+            .filter(|server| *server != user.vmid)
+            .collect()
     }
 
     /// A guest that `user` needs, and that does not run or has not booted yet.
     pub(crate) fn missing_dependency(&self, user: &Guest) -> Option<Vmid> {
-        let needed = user.needs.iter().filter_map(|vmid| self.guests.get(vmid));
-        let stopped = needed.filter(|needed| needed.run != GuestRunState::Running);
+        let stopped = user
+            .needs
+            .iter()
+            .filter_map(|vmid| self.guests.get(vmid))
+            .filter(|needed| needed.run != GuestRunState::Running)
+            .map(|needed| needed.vmid);
         let not_serving =
             self.storage_servers(user).into_iter().filter(|server| !self.is_serving(*server));
-        stopped.map(|needed| needed.vmid).chain(not_serving).next()
+        stopped.chain(not_serving).next()
     }
 
     fn running_user_of(&self, needed: Vmid) -> Option<Vmid> {
-        let mut running = self.guests.values().filter(|guest| guest.run != GuestRunState::Stopped);
-        let user = running.find(|user| {
-            user.needs.contains(&needed) || self.storage_servers(user).contains(&needed)
-        });
-        user.map(|user| user.vmid)
+        self.guests
+            .values()
+            .filter(|guest| guest.run != GuestRunState::Stopped)
+            .find(|user| {
+                user.needs.contains(&needed) || self.storage_servers(user).contains(&needed)
+            })
+            .map(|user| user.vmid)
     }
 
     /// Whether a host has crashed, or the owner or another task has acted, a moment ago.
     fn has_just_changed(&self, vmid: Vmid) -> bool {
         let recently = self.now - UNFORESEEABLE_FOR;
-        let mut its_tasks = self.tasks.values().filter(|task| task.guest == Some(vmid));
-        let mut recent_events = self.story.iter().rev().take_while(|event| event.at > recently);
         self.last_crash > Some(recently)
-            || recent_events.any(|event| event.who == "owner")
-            || its_tasks.any(|task| {
-                task.caller.token.is_none()
-                    && task.ended.as_ref().is_none_or(|(ended, _)| *ended > recently)
-            })
+            || self
+                .log
+                .iter()
+                .rev()
+                .take_while(|event| event.at > recently)
+                .any(|event| event.who == "owner")
+            || self
+                .tasks
+                .values()
+                .filter(|task| task.guest == Some(vmid) && task.caller.token.is_none())
+                .any(|task| task.ended.as_ref().is_none_or(|(ended, _)| *ended > recently))
     }
 }
 
@@ -124,13 +139,19 @@ guests:
     fn broken_by(requests: &[(u32, TaskAction, u64)]) -> Vec<String> {
         let mut world = World::read(HOME).unwrap();
         let caller = Caller { user: "spot@pve".into(), token: Some("spot".into()) };
+
         for (vmid, action, seconds) in requests {
             world.has_news();
             world.begin_task(&"a".into(), "qmtask", Some(Vmid(*vmid)), &caller, action.clone());
             world.advance_to(world.now() + Duration::from_secs(*seconds));
         }
-        let sentences = world.tally().promises_broken.into_iter();
-        sentences.map(|sentence| sentence.split_once(": ").unwrap().1.to_owned()).collect()
+
+        world
+            .tally()
+            .promises_broken
+            .into_iter()
+            .map(|sentence| sentence.split_once(": ").unwrap().1.to_owned())
+            .collect()
     }
 
     #[test]
@@ -139,8 +160,10 @@ guests:
         let stops = [(102, Stop, 5), (101, Stop, 5), (100, Stop, 5)];
         let in_order = [(100, Start, 40), (101, Start, 5), (102, Start, 5)];
         assert_eq!(broken_by(&[stops.clone(), in_order].concat()), [""; 0]);
+
         assert_eq!(broken_by(&[(100, Stop, 5)]), ["guest 100 was stopped under guest 101"]);
         assert_eq!(broken_by(&[(101, Stop, 5)]), ["guest 101 was stopped under guest 102"]);
+
         let too_early = [(100, Start, 10), (101, Start, 5), (102, Start, 5)];
         assert_eq!(
             broken_by(&[stops, too_early].concat()),
@@ -153,11 +176,13 @@ guests:
         let token =
             "tokens: [{ id: 'spot@pve!spot', secret: 11111111-2222-3333-4444-555555555555 }]";
         let mut world = World::read(&format!("{HOME}{token}")).unwrap();
+
         let events = [102, 101].map(|vmid| Event::StopGuest(Vmid(vmid)));
         for event in events.into_iter().chain([Event::TokenStartsGuest(Vmid(102))]) {
             world.apply_event(&event);
             world.advance_to(world.now() + Duration::from_secs(120));
         }
+
         assert_eq!(world.tally().promises_broken, [""; 0]);
     }
 }

@@ -47,8 +47,11 @@ impl TryFrom<String> for Rate {
             let number: u64 = text.trim().strip_suffix(unit)?.trim().parse().ok()?;
             number.checked_mul(bytes)
         };
-        let rate = units.into_iter().find_map(read);
-        rate.map(Rate).ok_or(format!("`{text}` is not a rate: write `40 MB/s`"))
+        units
+            .into_iter()
+            .find_map(read)
+            .map(Rate)
+            .ok_or(format!("`{text}` is not a rate: write `40 MB/s`"))
     }
 }
 
@@ -67,9 +70,10 @@ impl TryFrom<String> for Share {
     type Error = String;
 
     fn try_from(text: String) -> Result<Share, String> {
-        let percent = text.trim().strip_suffix('%').and_then(|number| number.trim().parse().ok());
-        let whole = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
-        whole
+        text.trim()
+            .strip_suffix('%')
+            .and_then(|number| number.trim().parse::<f64>().ok())
+            .filter(|percent| (0.0..=100.0).contains(percent))
             .map(|percent| Share(percent / 100.0))
             .ok_or(format!("`{text}` is not a share: write `60%`"))
     }
@@ -98,15 +102,20 @@ impl TryFrom<String> for Weekdays {
     type Error = String;
 
     fn try_from(text: String) -> Result<Weekdays, String> {
-        let days = parse_weekdays(&text.to_lowercase().replace('-', "..").replace(' ', ""));
-        let days = days.map(|days| Weekdays(days.into_iter().map(|day| day as i8).collect()));
-        days.ok_or(format!("`{text}` names no weekdays: write `Mon-Fri` or `Sat,Sun`"))
+        parse_weekdays(&text.to_lowercase().replace('-', "..").replace(' ', ""))
+            .map(|days| Weekdays(days.into_iter().map(|day| day as i8).collect()))
+            .ok_or(format!("`{text}` names no weekdays: write `Mon-Fri` or `Sat,Sun`"))
     }
 }
 
 impl From<Weekdays> for String {
     fn from(Weekdays(days): Weekdays) -> String {
-        let named = DAYS.iter().zip(0..).filter(|(_, day)| days.contains(day));
-        named.map(|(name, _)| *name).collect::<Vec<_>>().join(",")
+        let names: Vec<_> = DAYS
+            .iter()
+            .zip(0..)
+            .filter(|(_, day)| days.contains(day))
+            .map(|(name, _)| *name)
+            .collect();
+        names.join(",")
     }
 }

@@ -233,6 +233,7 @@ impl Host {
         let seconds = |count: u32| Duration::from_secs(u64::from(count));
         let password = file.wol_password.as_ref().and_then(|text| text.parse::<Mac>().ok());
         let mac = file.mac.map(|mac| mac.to_string());
+
         Host {
             name: file.name.clone(),
             node: file.node.clone().unwrap_or_else(|| file.name.to_string()),
@@ -344,6 +345,7 @@ impl World {
         host.booted_at = now - Duration::from_secs(6 * 86_400 + 3_600 * u64::from(host.number));
         host.joined_at = host.booted_at + Duration::from_secs(30);
         host.scheduler_since = Some(host.joined_at);
+
         let first = Duration::from_millis(3_300) * host.number;
         self.hardware.power_on(name, now);
         self.membership_changed();
@@ -381,6 +383,7 @@ impl World {
             if !is_packet_for(host, frame) {
                 continue;
             }
+
             if host.packets_to_lose > 0 {
                 host.packets_to_lose -= 1;
                 self.log_event(name.as_str(), "a magic packet was lost on its way");
@@ -395,6 +398,7 @@ impl World {
                 woken.push(name);
             }
         }
+
         woken.extend(self.wake_machines(frame));
         woken
     }
@@ -412,6 +416,7 @@ impl World {
         host.had_quorum = false;
         host.missed_quorum = false;
         host.next_pid = 1_000;
+
         let boot = host.boot;
         let takes = host.boot_takes + host.boot_slower_by;
         let kernel_starts = firmware_takes(host.boot_takes) + host.boot_slower_by / 3;
@@ -420,6 +425,7 @@ impl World {
             self.log_event(name.as_str(), "stays in its firmware");
             return;
         }
+
         if !host.keeps_uptime {
             host.booted_at = now + kernel_starts;
         }
@@ -438,10 +444,12 @@ impl World {
         if host.shutdown_request.is_some_and(|asked| asked.over_api) && over_api {
             self.tally.asked_twice.push(format!("{now}: to power off {name}"));
         }
+
         let host = self.host_mut(name);
         if host.shutdown_request.is_some() || !host.phase.api_answers() {
             return;
         }
+
         host.shutdown_request = Some(PowerOffOrigin { at: now, over_api, reboot: false });
         let boot = host.boot;
         self.queue_after(
@@ -459,12 +467,14 @@ impl World {
         self.tally.power_offs += 1;
         let circle = self.circles.powered_off(now, name);
         self.count_circle(circle);
+
         if self.hosts[name].always_on {
             self.broken(
                 SafetyRule::AlwaysOn,
                 format!("{name} is always on, and was asked to power off"),
             );
         }
+
         let cut_off: Vec<(Vmid, GuestKind, Timestamp)> = self
             .guests
             .values()
@@ -517,6 +527,7 @@ impl World {
         if self.hosts[name].phase != Phase::Up || self.hosts[name].shutdown_request.is_some() {
             return;
         }
+
         self.log_event("owner", format!("reboots {name}"));
         self.request_shutdown(name, RequestedBy::Owner);
         if let Some(asked) = &mut self.host_mut(name).shutdown_request {
@@ -536,28 +547,32 @@ impl World {
             host.vanished_at = Some(now);
             self.last_crash = Some(now);
         }
+
         self.hardware.cut(name, now);
         self.flapping.new_reason();
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
             guest.went_with_host |= guest.run != GuestRunState::Stopped;
             guest.run = GuestRunState::Stopped;
         }
+
         if was_in_cluster && asked.is_none() {
             self.ha_will_recover(name, HA_RECOVERY);
             self.ha_will_fence(name, HA_RECOVERY);
         }
+
         self.update_qdevice_server();
         self.membership_changed();
     }
 
-    pub(crate) fn host_stage(&mut self, name: &HostName, boot: u64, stage: PowerStep) {
+    pub(crate) fn host_stage(&mut self, name: &HostName, boot: u64, step: PowerStep) {
         if self.hosts[name].boot != boot {
             return;
         }
-        let queue_step = |world: &mut World, after, stage| {
-            world.queue_after(after, QueuedEvent::Host(name.clone(), boot, stage));
+
+        let queue_step = |world: &mut World, after, step| {
+            world.queue_after(after, QueuedEvent::Host(name.clone(), boot, step));
         };
-        match stage {
+        match step {
             PowerStep::KernelUp => self.host_mut(name).phase = Phase::Kernel,
             PowerStep::Join => {
                 self.join(name);
@@ -622,6 +637,7 @@ impl World {
         let Some(host) = self.hosts.get_mut(name) else { return };
         let scrubs_before = host.upkeep.scrubs;
         let log = host.upkeep.run(self.now, REPORT_EVERY, host.boot, &self.habits.zone);
+
         if host.upkeep.scrubs > scrubs_before {
             self.circles.outside_reason(self.now);
         }
@@ -637,10 +653,12 @@ impl World {
         host.phase = Phase::Joined;
         host.joined_at = now;
         host.ha_busy_at = None;
+
         self.hardware.power_on(name, now);
         self.log_event(name.as_str(), "joined the cluster");
         let circle = self.circles.joined(now, name);
         self.count_circle(circle);
+
         self.ha_check_all();
         self.end_lost_tasks(name);
         self.update_qdevice_server();
@@ -655,24 +673,28 @@ impl World {
             .filter(|other| *other != name && self.sees(name, other) && self.quorate(other))
             .cloned()
             .collect();
+
         let now = self.now;
         self.host_mut(name).phase = Phase::Unmounting;
         self.hardware.power_off(name, now);
         self.update_qdevice_server();
         self.log_event(name.as_str(), "left the cluster");
         self.flapping.new_reason();
+
         self.ha_will_recover(name, HA_RECOVERY_AFTER_LEAVING);
         self.ha_may_fence(name, HA_RECOVERY_AFTER_LEAVING);
         if survivors.iter().any(|other| !self.quorate(other)) {
             self.quorum_was_lost_by(name);
         }
         self.membership_changed();
+
         let host = self.host_mut(name);
         if std::mem::take(&mut host.hangs_in_shutdown) {
             host.phase = Phase::Hung;
             self.log_event(name.as_str(), "hangs in its shutdown");
             return;
         }
+
         let before = POWEROFF_DELAY + DAEMONS_STOP + API_GOES_FIRST;
         let reboots = host.shutdown_request.is_some_and(|asked| asked.reboot);
         let left = host.shutdown_takes.saturating_sub(before);
@@ -686,13 +708,17 @@ impl World {
         let Some(asked) = self.hosts[name].shutdown_request.filter(|asked| asked.over_api) else {
             return;
         };
+
         let crashed = self.last_crash.is_some_and(|at| at + TOO_RECENT_TO_SEE >= asked.at);
         // A pressed button becomes visible once the host begins to stop its guests.
         let visible_after = POWEROFF_DELAY + Duration::from_secs(1);
-        let others = self.hosts.values().filter(|other| other.name != *name);
-        let mut other_shutdowns = others.filter_map(|other| other.shutdown_request);
-        let pressed =
-            other_shutdowns.any(|off| !off.over_api && off.at + visible_after >= asked.at);
+        let pressed = self
+            .hosts
+            .values()
+            .filter(|other| other.name != *name)
+            .filter_map(|other| other.shutdown_request)
+            .any(|off| !off.over_api && off.at + visible_after >= asked.at);
+
         if crashed || pressed {
             let what = if crashed { "crash" } else { "button" };
             self.count_bad_luck(format!("a {what} beside the power-off of {name} cost the quorum"));
@@ -710,14 +736,17 @@ impl World {
         let reboots = host.shutdown_request.take().is_some_and(|asked| asked.reboot);
         let comes_back = std::mem::take(&mut host.comes_back) && host.mains;
         self.hardware.power_off(name, now);
+
         // A guest may still run if it was moved here in the host's last seconds.
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
             guest.run = GuestRunState::Stopped;
         }
+
         if reboots {
             self.log_event(name.as_str(), "boots again");
             return self.power_on(name);
         }
+
         self.log_event(name.as_str(), "is off");
         if comes_back {
             self.log_event(name.as_str(), "starts again by itself");
@@ -733,6 +762,7 @@ impl World {
         if host.reports_frozen_until.is_some_and(|until| now < until) {
             return;
         }
+
         host.reported_at = Some(now);
         host.reported_uptime = host.uptime_seconds(now);
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
@@ -745,6 +775,7 @@ impl World {
         let Some(device) = &self.device else {
             return;
         };
+
         let host = device.server_on.as_ref();
         let guest = device.server_in.and_then(|vmid| self.guests.get(&vmid));
         let alive = host.is_none_or(|name| self.hosts[name].phase.in_cluster())
@@ -769,11 +800,13 @@ fn is_packet_for(host: &Host, frame: &[u8]) -> bool {
     let Some(mac) = host.mac else {
         return false;
     };
+
     let mut magic = vec![0xff; 6];
     magic.extend(mac.0.repeat(16));
     let Some(at) = frame.windows(magic.len()).position(|window| window == magic) else {
         return false;
     };
+
     let behind = &frame[at + magic.len()..];
     host.password.is_none_or(|password| behind.starts_with(&password))
 }
@@ -799,8 +832,10 @@ mod tests {
     fn a_magic_packet_wakes_only_its_own_host() {
         let mut world = World::reference();
         let host3 = HostName::from("host3");
+
         assert!(world.magic_packet(&magic([2, 0, 0, 0, 0, 9])).is_empty());
         assert!(world.magic_packet(&[0xff; 40]).is_empty());
+
         let mut framed = b"some header".to_vec();
         framed.extend(magic(HOST3));
         assert_eq!(world.magic_packet(&framed), std::slice::from_ref(&host3));
@@ -811,7 +846,9 @@ mod tests {
     #[test]
     fn a_booting_host_joins_before_its_api_answers() {
         let mut world = World::reference();
-        let (host1, host3) = (HostName::from("host1"), HostName::from("host3"));
+        let host1 = HostName::from("host1");
+        let host3 = HostName::from("host3");
+
         world.magic_packet(&magic(HOST3));
         let mut seen = Vec::new();
         for _ in 0..240 {
@@ -821,6 +858,7 @@ mod tests {
             }
             pass(&mut world, 1);
         }
+
         assert_eq!(
             seen,
             [
@@ -835,9 +873,11 @@ mod tests {
     #[test]
     fn a_shutdown_ends_the_api_then_the_membership_then_the_power() {
         let mut world = World::reference();
-        let (host1, host3) = (HostName::from("host1"), HostName::from("host3"));
+        let host1 = HostName::from("host1");
+        let host3 = HostName::from("host3");
         world.magic_packet(&magic(HOST3));
         pass(&mut world, 300);
+
         world.request_shutdown(&host3, RequestedBy::Api);
         let mut seen = Vec::new();
         for _ in 0..300 {
@@ -847,6 +887,7 @@ mod tests {
             }
             pass(&mut world, 1);
         }
+
         assert_eq!(
             seen,
             [
@@ -872,6 +913,7 @@ guests:
         )
         .unwrap();
         let b = HostName::from("b");
+
         world.apply_event(&Event::Reboot(b.clone()));
         let mut away = 0;
         let mut runs = Vec::new();
@@ -884,6 +926,7 @@ guests:
                 runs.push(now);
             }
         }
+
         assert_eq!(runs, [[true, true], [false, false], [true, false]]);
         assert!((10..20).contains(&away), "it is away for {away} s");
         let tasks: Vec<&str> = world.tasks.values().map(|task| task.kind.as_str()).collect();
@@ -897,8 +940,10 @@ guests:
             "hosts: [{name: a}, {name: b}, {name: c, state: off}]\nguests: []\nstorages: []",
         )
         .unwrap();
+
         world.request_shutdown(&"b".into(), RequestedBy::Api);
         pass(&mut world, 100);
+
         assert!(world.tally().promises_broken[0].contains("cost the cluster its quorum"));
         assert!(world.tally().seconds_without_quorum() > 60);
     }
@@ -908,9 +953,11 @@ guests:
         let mut world =
             World::read("{hosts: [{name: a}, {name: b}], qdevice: {algorithm: ffsplit, votes: 1}}")
                 .unwrap();
+
         world.request_shutdown(&"b".into(), RequestedBy::Api);
         world.apply_event(&Event::Qdevice(crate::script::DeviceState::Dead));
         pass(&mut world, 100);
+
         assert!(world.tally().promises_broken.is_empty(), "{:?}", world.tally());
         assert_eq!(world.tally().bad_luck, 1);
         assert!(world.tally().seconds_without_quorum() > 0);
@@ -920,10 +967,12 @@ guests:
     fn a_crash_during_a_power_off_is_an_injected_fault() {
         let mut world =
             World::read("hosts: [{name: a, votes: 2}, {name: b}, {name: c}, {name: d}]").unwrap();
+
         world.request_shutdown(&"b".into(), RequestedBy::Api);
         world.apply_event(&Event::Cut("c".into()));
         world.apply_event(&Event::Cut("d".into()));
         pass(&mut world, 100);
+
         assert!(world.tally().promises_broken.is_empty());
     }
 
@@ -931,11 +980,14 @@ guests:
     fn a_vanished_host_is_silent_before_it_is_unroutable() {
         let mut world = World::reference();
         let host2 = HostName::from("host2");
+
         world.apply_event(&Event::Cut(host2.clone()));
         assert_eq!(world.api_state(&host2), ApiState::Silent);
         assert!(world.sees(&"host1".into(), &host2), "not noticed yet");
+
         pass(&mut world, 9);
         assert!(!world.sees(&"host1".into(), &host2));
+
         pass(&mut world, 40);
         assert_eq!(world.api_state(&host2), ApiState::NoRoute);
         assert!(world.magic_packet(&magic([0xa8, 0xa1, 0x59, 0, 0, 2])).is_empty(), "no power");

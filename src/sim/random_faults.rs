@@ -74,6 +74,7 @@ pub fn draw_machine_faults(
 ) -> Vec<Scripted> {
     let mut random = Rng::with_seed(seed ^ 0xbe51de);
     let machines: Vec<&HostName> = world.machines().map(|machine| &machine.name).collect();
+
     let mut lines = Vec::new();
     for _ in 0..faults {
         let Some(host) = random.choice(&machines).map(|host| (*host).clone()) else { break };
@@ -86,9 +87,15 @@ pub fn draw_machine_faults(
             3 => vec![Event::Reboot(host)],
             _ => power_fault(&mut random, host),
         };
+
         let times = [after, later, later + Duration::from_secs(5)];
-        let events = times.into_iter().zip(events).filter(|(_, event)| event.takes_machines());
-        lines.extend(events.map(|(at, event)| Scripted::after(at, event)));
+        lines.extend(
+            times
+                .into_iter()
+                .zip(events)
+                .filter(|(_, event)| event.takes_machines())
+                .map(|(at, event)| Scripted::after(at, event)),
+        );
     }
     lines
 }
@@ -139,6 +146,7 @@ fn api_fault(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event>
         let method = method.map(str::to_owned);
         vec![Event::Answers(AnswerFault { host, path, method, times, how })]
     };
+
     match random.u8(0..12) {
         0 => vec![Event::ApiHang { host, lasting }],
         1 => vec![Event::ApiDown { host, lasting }],
@@ -170,6 +178,7 @@ fn task_fault(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
     // In one case of three, the host's whole task list is lost instead of one task. The duration
     // decides that and picks the host, so this takes no further random number.
     let seconds = usize::try_from(lasting.0.as_secs()).unwrap_or(0);
+
     match random.u8(0..4) {
         0 if seconds.is_multiple_of(3) => {
             vec![Event::ForgetTasks(scope.hosts[seconds % scope.hosts.len()].clone())]
@@ -197,6 +206,7 @@ fn task_fault(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
 /// Changes to membership, votes and clocks.
 fn cluster_fault(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
     let clock_step = |seconds| Event::ClockStep(SignedDuration::from_secs(seconds));
+
     match random.u8(0..12) {
         0 | 1 => vec![Event::Qdevice(DeviceState::Dead), Event::Qdevice(DeviceState::Alive)],
         2 => vec![
@@ -229,6 +239,7 @@ fn cluster_fault(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Ev
 /// Actions on guests by people, HA and other programs, and failing migrations.
 fn guest_fault(random: &mut Rng, guest: Vmid, host: HostName) -> Vec<Event> {
     let lasting = Span(Duration::from_secs(random.u64(20..600)));
+
     match random.u8(0..18) {
         0 => vec![Event::MigrationAborted(guest)],
         1 if guest.0.is_multiple_of(4) => vec![Event::PausedOnArrival(guest)],

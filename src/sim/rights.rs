@@ -119,15 +119,16 @@ impl Rights {
 
     /// The entry that applies to `path`: the one on the nearest parent, if it is inherited.
     fn entry(&self, path: &str) -> Option<&AclEntry> {
-        let entries =
-            self.0.iter().filter(|(at, (_, propagates))| applies_to(at, *propagates, path));
-        entries.max_by_key(|(at, _)| at.len()).map(|(_, entry)| entry)
+        self.0
+            .iter()
+            .filter(|(at, (_, propagates))| applies_to(at, *propagates, path))
+            .max_by_key(|(at, _)| at.len())
+            .map(|(_, entry)| entry)
     }
 
     /// The privileges on `path`.
     fn on(&self, path: &str) -> BTreeMap<String, bool> {
-        let entry = self.entry(path);
-        entry
+        self.entry(path)
             .map(|(names, propagates)| {
                 names.iter().map(|name| (name.clone(), *propagates)).collect()
             })
@@ -175,6 +176,7 @@ impl Token {
             expires_in_days: None,
         };
         let files = if files.is_empty() { std::slice::from_ref(&full) } else { files };
+
         let token = |file: &TokenFile| Token {
             id: file.id.clone(),
             secret: file.secret.clone(),
@@ -250,6 +252,7 @@ impl World {
         if self.is_hidden(path) {
             return BTreeMap::new();
         }
+
         let mut rights = token.on(path);
         rights.retain(|name, _| match name.as_str() {
             "VM.Monitor" => major < 9,
@@ -288,11 +291,15 @@ impl World {
             paths.extend(other.rights.0.keys().cloned());
             paths.extend(other.user.iter().flat_map(|user| user.0.keys().cloned()));
         }
-        let listed = paths.into_iter().map(|path| {
-            let rights = self.rights_on(token, &path, major);
-            (path, rights)
-        });
-        listed.filter(|(_, rights)| !rights.is_empty()).collect()
+
+        paths
+            .into_iter()
+            .map(|path| {
+                let rights = self.rights_on(token, &path, major);
+                (path, rights)
+            })
+            .filter(|(_, rights)| !rights.is_empty())
+            .collect()
     }
 }
 
@@ -312,6 +319,7 @@ mod tests {
         )
         .unwrap();
         let token = token(&world);
+
         assert!(world.allows(&token, "/nodes/b", "Sys.Audit"));
         assert!(!world.allows(&token, "/nodes/a", "Sys.Audit"));
         assert!(world.allows(&token, "/nodes/a", "Sys.PowerMgmt"));
@@ -325,9 +333,11 @@ mod tests {
         )
         .unwrap();
         let token = token(&world);
+
         assert!(world.allows(&token, "/", "Sys.Audit"));
         assert!(!world.allows(&token, "/pool", "Sys.Audit"));
         assert!(world.allows(&token, "/vms/100", "VM.Migrate"));
+
         let listed = world.all_rights(&token, 8);
         assert_eq!(listed.keys().collect::<Vec<_>>(), ["/", "/nodes", "/pool", "/storage", "/vms"]);
         assert!(!listed["/"]["Sys.Audit"]);

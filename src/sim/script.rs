@@ -77,6 +77,7 @@ impl TryFrom<serde_json::Map<String, serde_json::Value>> for Scripted {
                 return Err("a line of the script needs one of `at:` and `after:`".into());
             }
         };
+
         if line.len() != 1 {
             return Err("a line of the script needs exactly one event beside its time".into());
         }

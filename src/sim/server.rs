@@ -113,10 +113,12 @@ pub async fn serve<C: SimClock>(
         world.hosts().map(|host| (host.name.clone(), host.node.clone())).collect()
     });
     let certificates = Certificates::issue(&hosts)?;
+
     let udp = UdpSocket::bind(magic)
         .await
         .map_err(|error| format!("cannot listen for magic packets at {magic}: {error}"))?;
     let magic = udp.local_addr().map_err(|error| error.to_string())?;
+
     let mut server = RunningServer {
         urls: BTreeMap::new(),
         devices: BTreeMap::new(),
@@ -130,12 +132,14 @@ pub async fn serve<C: SimClock>(
             .unwrap_or_default(),
         tasks: Vec::new(),
     };
+
     let mut api_states = BTreeMap::new();
     for (index, (name, _)) in hosts.iter().enumerate() {
         let at = nth_address(listen, index, name.as_str())?;
         api_states.insert(name.clone(), server.serve_host(&shared, name, at, &certificates)?);
     }
     server.serve_devices(&shared, listen, hosts.len()).await?;
+
     let fingerprints = certificates.fingerprints;
     let authority = certificates.ca_pem;
     shared.with_world(move |world| {
@@ -147,6 +151,7 @@ pub async fn serve<C: SimClock>(
             }
         });
     });
+
     server.tasks.push(tokio::task::spawn_local(receive_wake_packets(shared.clone(), udp)));
     server.tasks.push(tokio::task::spawn_local(advance_regularly(shared)));
     Ok(server)
@@ -166,10 +171,12 @@ impl RunningServer {
             reserve(at).map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
         let at = socket.local_addr().map_err(|error| error.to_string())?;
         self.urls.insert(name.clone(), format!("https://{at}"));
+
         let api_state = shared.with_world(|world| world.api_state(name));
         let (sender, receiver) = watch::channel(api_state);
         let port = Port { name: name.clone(), at, shared: shared.clone(), api_state: receiver };
         let tls = certificates.acceptor(name)?;
+
         // Bound before this function returns, because the caller may use the addresses at once.
         let socket_state = if refuses_connections(api_state) {
             ReservedPort::Reserved(socket)
@@ -191,14 +198,17 @@ impl RunningServer {
         let names = shared.with_world(|world| world.devices());
         let named: Vec<_> = names.iter().map(|name| (HostName::new(name), name.clone())).collect();
         let certificates = Certificates::issue(&named)?;
+
         for ((key, name), index) in named.into_iter().zip(host_count..) {
             let at = nth_address(listen, index, &name)?;
             let listener = TcpListener::bind(at)
                 .await
                 .map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
             let at = listener.local_addr().map_err(|error| error.to_string())?;
+
             let fingerprint = certificates.fingerprints[&key].clone();
             self.devices.insert(name.clone(), (format!("https://{at}"), fingerprint));
+
             let tls = certificates.acceptor(&key)?;
             let device = devices::DevicePort { name, shared: shared.clone(), tls };
             self.tasks.push(tokio::task::spawn_local(device.listen(listener)));
@@ -280,6 +290,7 @@ impl<C: SimClock> Port<C> {
                     None => return,
                 },
             };
+
             socket_state = match (refuses_connections(api_state), current) {
                 (true, ReservedPort::Reserved(socket)) => {
                     if self.api_state.changed().await.is_err() {
@@ -350,14 +361,14 @@ struct Connection<C> {
 impl<C: SimClock> Connection<C> {
     async fn serve_connection(self, stream: TcpStream, tls: TlsAcceptor) {
         let _ = stream.set_nodelay(true);
-        let silent =
-            || self.shared.with_world(|world| world.api_state(&self.name)) == ApiState::Silent;
-        if silent() {
+        if self.shared.with_world(|world| world.api_state(&self.name)) == ApiState::Silent {
             return self.be_silent().await;
         }
+
         let Ok(Ok(stream)) = tokio::time::timeout(IDLE, tls.accept(stream)).await else {
             return;
         };
+
         let mut api_state = self.api_state.clone();
         let this = Rc::new(self);
         let service = service_fn(move |request| {
@@ -369,6 +380,7 @@ impl<C: SimClock> Connection<C> {
             .header_read_timeout(IDLE)
             .max_headers(64)
             .serve_connection(TokioIo::new(stream), service);
+
         tokio::select! {
             // Such an error is the caller's: it disconnected or did not speak HTTP.
             _ = connection => {}
@@ -389,6 +401,7 @@ impl<C: SimClock> Connection<C> {
             Ok(request) => request,
             Err(refusal) => return Ok(wire::refused(refusal)),
         };
+
         let began = self.shared.clock.now().monotonic;
         let answered = self.shared.with_world(|world| match world.api_state(&self.name) {
             ApiState::Answers => Some((answer(world, &self.name, &request), world.now())),
@@ -399,11 +412,13 @@ impl<C: SimClock> Connection<C> {
             return Err(Silenced);
         };
         self.log_request(&request, &response, at);
+
         let takes = if response.lost { SILENCE } else { response.takes };
         self.shared.clock.pass_until(began + takes).await;
         if response.lost {
             return Err(Silenced);
         }
+
         let last = count >= REQUESTS_PER_CONNECTION;
         let now = self.shared.with_world(|world| world.now());
         Ok(wire::dated(wire::written(response, last), now))

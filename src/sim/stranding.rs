@@ -21,16 +21,21 @@ const FAULT_GRACE: Duration = Duration::from_mins(15);
 impl Guest {
     /// The bridges of its network cards.
     fn bridges(&self) -> impl Iterator<Item = &str> {
-        let cards = self.config.iter().filter(|(key, _)| key.starts_with("net"));
-        let options = cards.flat_map(|(_, line)| line.split(','));
         let usual = (!self.config.contains_key("net0")).then_some("vmbr0");
-        options.filter_map(|option| option.strip_prefix("bridge=")).chain(usual)
+        self.config
+            .iter()
+            .filter(|(key, _)| key.starts_with("net"))
+            .flat_map(|(_, line)| line.split(','))
+            .filter_map(|option| option.strip_prefix("bridge="))
+            .chain(usual)
     }
 
     /// The storages of which the container bind-mounts a folder.
     fn bound_storages(&self) -> impl Iterator<Item = &str> {
-        let mounts = self.config.iter().filter(|(key, _)| key.starts_with("mp"));
-        mounts.filter_map(|(_, line)| line.strip_prefix("/mnt/pve/")?.split(['/', ',']).next())
+        self.config
+            .iter()
+            .filter(|(key, _)| key.starts_with("mp"))
+            .filter_map(|(_, line)| line.strip_prefix("/mnt/pve/")?.split(['/', ',']).next())
     }
 }
 
@@ -44,12 +49,18 @@ impl World {
         if let Some(bridge) = guest.bridges().find(|name| !target.bridges.contains(*name)) {
             return Some(format!("bridge '{bridge}' does not exist"));
         }
-        let tagged = guest.config.values().filter(|line| line.contains(",tag="));
-        let options = tagged.flat_map(|line| line.split(','));
-        let mut bridges = options.filter_map(|option| option.strip_prefix("bridge="));
-        if let Some(bridge) = bridges.find(|name| target.isolated_bridges.contains(*name)) {
+
+        let isolated = guest
+            .config
+            .values()
+            .filter(|line| line.contains(",tag="))
+            .flat_map(|line| line.split(','))
+            .filter_map(|option| option.strip_prefix("bridge="))
+            .find(|name| target.isolated_bridges.contains(*name));
+        if let Some(bridge) = isolated {
             return Some(format!("no physical interface on bridge '{bridge}'"));
         }
+
         let missing = guest.bound_storages().find(|name| {
             let hosts = self.storages.get(*name).and_then(|storage| storage.file.hosts.as_ref());
             hosts.is_some_and(|hosts| !hosts.contains(host))
@@ -119,6 +130,7 @@ impl World {
         if is_excused {
             return;
         }
+
         let Some(guest) = self.guests.get(&vmid) else { return };
         let host = &guest.host;
         let could_try = self.hosts[host].phase.api_answers() && self.quorate(host);
@@ -175,9 +187,11 @@ tokens: [{ id: 'u@pve!t', secret: s }]
             (103, "b", false, 1),
         ] {
             let mut world = World::read(WORLD).unwrap();
+
             let path = format!("/nodes/a/lxc/{guest}/migrate");
             post(&mut world, &path, &[("target", target), ("restart", "1")]);
             pass(&mut world, 20);
+
             let moved = world.guest(Vmid(guest)).unwrap();
             assert_eq!((moved.host.as_str(), moved.run == GuestRunState::Running), (target, runs));
             assert_eq!(world.tally().promises_broken.len(), broken, "{guest} to {target}");
@@ -194,8 +208,10 @@ tokens: [{ id: 'u@pve!t', secret: s }]
         ] {
             let text = WORLD.replace("ha: stopped", &format!("ha: {state}")) + more;
             let mut world = World::read(&text).unwrap();
+
             post(&mut world, "/nodes/a/status", &[("command", "shutdown")]);
             pass(&mut world, 5);
+
             // The running containers, which this power-off cuts off, are counted too.
             let rules = world.tally().promises_broken;
             let fences = rules.iter().filter(|what| what.contains("stopped HA guest 104"));

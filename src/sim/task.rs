@@ -231,6 +231,7 @@ impl World {
         {
             self.check_api_request(host, kind, vmid, caller, &action);
         }
+
         let failure = self.take_task_fault(kind, guest);
         let id = self.list_task(host, kind, guest, caller, action);
         self.tasks.get_mut(&id).expect("just listed").failure = failure;
@@ -253,6 +254,7 @@ impl World {
         let pid = host_state.next_pid;
         let boot = host_state.boot;
         let node = host_state.node.clone();
+
         // The start of the process, in clock ticks since the boot.
         let ticks = now.duration_since(host_state.booted_at).as_millis() / 10;
         let pstart = u64::try_from(ticks).unwrap_or(0);
@@ -262,6 +264,7 @@ impl World {
             now.as_second(),
             caller.id()
         );
+
         self.sequence += 1;
         let id = self.sequence;
         let task = Task {
@@ -286,6 +289,7 @@ impl World {
             forgotten: false,
             listed: OnceLock::new(),
         };
+
         self.tasks.insert(id, task);
         self.forget_old_tasks(host);
         id
@@ -309,6 +313,7 @@ impl World {
         if self.tasks.values().any(is_same_running_task) {
             self.tally.asked_twice.push(format!("{}: {kind} {vmid}", self.now));
         }
+
         if let Some(guest_action) = action.guest_action(host) {
             self.count_request(vmid, guest_action);
             self.check_needs(vmid, action);
@@ -381,6 +386,7 @@ impl World {
             error => task.log.push(format!("TASK ERROR: {error}")),
         }
         task.ended = Some((now, exit_status.to_owned()));
+
         let is_ok = exit_status == EXIT_OK;
         let worked = is_ok && task.failure != Some(InjectedFailure::Idle);
         self.flapping.ended(&task.kind, task.guest, worked);
@@ -413,14 +419,16 @@ impl World {
         if task.failure == Some(InjectedFailure::Idle) {
             return self.queue_task_step(id, Duration::from_secs(2), Step::Done);
         }
+
         let Some(vmid) = task.guest else { return };
         let Some(guest) = self.guests.get(&vmid).filter(|guest| guest.host == task.host) else {
-            let folder = if task.kind.starts_with("vz") { "lxc" } else { "qemu-server" };
+            let directory = if task.kind.starts_with("vz") { "lxc" } else { "qemu-server" };
             let node = &self.hosts[&task.host].node;
             let text =
-                format!("Configuration file 'nodes/{node}/{folder}/{vmid}.conf' does not exist");
+                format!("Configuration file 'nodes/{node}/{directory}/{vmid}.conf' does not exist");
             return self.queue_task_step(id, SHORT, Step::Fail(text));
         };
+
         let is_stopped = guest.run == GuestRunState::Stopped;
         let lock_error = guest.lock_error();
         let action = task.action.clone();
@@ -471,11 +479,13 @@ impl World {
         if !is_same_boot || !task.running() {
             return;
         }
+
         let host = task.host.clone();
         let started = task.started;
         if self.end_by_injected_failure(id, &step).is_break() {
             return;
         }
+
         match step {
             Step::Lock => self.lock_step(id),
             Step::Switch => self.switch_hosts(id),
@@ -499,6 +509,7 @@ impl World {
             }
             Step::LateOff => {}
         }
+
         self.nothing_runs_without_power(id);
         // The step may have started or stopped the guest in which the QDevice server runs.
         if self.device.as_ref().is_some_and(|device| device.server_in.is_some()) {
@@ -558,6 +569,7 @@ impl World {
         let Some(guest) = self.guests.get_mut(&vmid) else {
             return self.end_task(id, "migration aborted");
         };
+
         match action {
             TaskAction::Migrate { local_bytes, restart, bytes_per_second, .. } => {
                 let link = bytes_per_second.map_or(link, |limit| limit.min(link));
@@ -567,6 +579,7 @@ impl World {
                     guest.run = GuestRunState::Stopped;
                     guest.to_start_again = true;
                 }
+
                 let memory = if live { guest.memory_mib << 20 } else { 0 };
                 let copying = Duration::from_millis((memory + local_bytes) * 1_000 / link);
                 let before = if live { migration::OTHER_SIDE_STARTS } else { SHORT * 3 };
@@ -575,6 +588,7 @@ impl World {
                 if let Some(task) = self.tasks.get_mut(&id) {
                     task.copies = Some(MigrationCopy { since, bytes, bytes_per_second: link });
                 }
+
                 self.queue_task_step(id, before + copying, Step::Switch);
             }
             TaskAction::Hibernate => {
@@ -599,6 +613,7 @@ impl World {
         let vmid = task.guest;
         let kind = task.kind.clone();
         let action = task.action.clone();
+
         let migrating = matches!(action, TaskAction::Migrate { .. });
         if migrating && let Some(guest) = vmid.and_then(|vmid| self.guests.get_mut(&vmid)) {
             if guest.lock.as_deref() == Some("migrate") {
@@ -614,6 +629,7 @@ impl World {
                 ha.settle();
             }
         }
+
         if let Some(vmid) = vmid {
             if matches!(action, TaskAction::Backup { .. }) {
                 self.unlock(vmid, "backup");
@@ -621,6 +637,7 @@ impl World {
                 self.unlock(vmid, "suspending");
             }
         }
+
         self.end_task(id, text);
         if let Some(vmid) = vmid {
             self.log_event(format!("guest {vmid}"), format!("{kind} failed: {text}"));
@@ -651,12 +668,14 @@ impl World {
         let host = task.host.clone();
         let over_api = task.caller.token.is_some();
         let vmid = task.guest.filter(|vmid| self.guests.contains_key(vmid));
+
         let arrival = self.arrival(task);
         let has_problems = task.failure == Some(InjectedFailure::Problems) || arrival.has_failed();
         if let Some(error) = &arrival.error {
             self.add_to_task_log_with_time(id, &format!("ERROR: {error}"));
         }
         self.end_task(id, if has_problems { "migration problems" } else { EXIT_OK });
+
         let Some(vmid) = vmid else { return };
         match action {
             TaskAction::Nothing | TaskAction::Backup { .. } => {}

@@ -144,6 +144,7 @@ impl Upkeep {
         if self.pools.is_empty() && self.certificate.is_none() {
             return log;
         }
+
         let armed = self.timers.filter(|timers| timers.boot == boot);
         let last_update = self.timers.map_or(now, |timers| timers.last_update);
         let mut timers = armed.unwrap_or_else(|| Timers {
@@ -152,6 +153,7 @@ impl Upkeep {
             update: next_update(last_update, now, zone),
             last_update,
         });
+
         for pool in &mut self.pools {
             if pool.advance_scan(step, now) {
                 self.scrubs += u32::from(matches!(pool.scan, Scan::Scrubbed(_)));
@@ -162,6 +164,7 @@ impl Upkeep {
                 log.push(format!("cron scrubs its pool {}", pool.file.name));
             }
         }
+
         if timers.scrub <= now {
             timers.scrub = next_scrub(now, zone);
         }
@@ -172,6 +175,7 @@ impl Upkeep {
                 log.push("renewed its certificate".to_owned());
             }
         }
+
         self.timers = Some(timers);
         log
     }
@@ -186,6 +190,7 @@ impl Upkeep {
         if !is_due || !can_renew || file.renewal_fails {
             return false;
         }
+
         *ends = now + DAY * valid_days;
         self.renewals += 1;
         true
@@ -231,6 +236,7 @@ impl Pool {
             Scan::Expanding { .. } | Scan::Removing { .. } => Scan::Never,
             _ => return false,
         };
+
         self.left = self.left.saturating_sub(step);
         if self.left.is_zero() {
             self.scan = finished;
@@ -262,6 +268,7 @@ impl Pool {
         let date = |at| zone.to_datetime(at).strftime("%a %b %e %H:%M:%S %Y");
         let progress = "1.2T / 3T scanned, 600G / 3T issued";
         let result = "0B in 02:00:00 with 0 errors";
+
         Some(match self.scan {
             Scan::Never => return None,
             Scan::Scrubbing { since } => {
@@ -288,10 +295,13 @@ impl Pool {
 
 /// The cron job runs at 00:24 from the 8th to the 14th, and acts only on a Sunday.
 fn next_scrub(now: Timestamp, zone: &TimeZone) -> Timestamp {
-    let days = zone.to_datetime(now).date().series(1.day());
-    let days = days.filter(|day| (8..=14).contains(&day.day()) && day.weekday() == Weekday::Sunday);
-    let mut runs = days.filter_map(|day| zone.to_timestamp(day.at(0, 24, 0, 0)).ok());
-    runs.find(|at| *at > now).unwrap_or(Timestamp::MAX)
+    zone.to_datetime(now)
+        .date()
+        .series(1.day())
+        .filter(|day| (8..=14).contains(&day.day()) && day.weekday() == Weekday::Sunday)
+        .filter_map(|day| zone.to_timestamp(day.at(0, 24, 0, 0)).ok())
+        .find(|at| *at > now)
+        .unwrap_or(Timestamp::MAX)
 }
 
 /// The first 01:00 after the `last` run, or now if that has passed, with a delay that is drawn anew
@@ -299,7 +309,11 @@ fn next_scrub(now: Timestamp, zone: &TimeZone) -> Timestamp {
 fn next_update(last: Timestamp, now: Timestamp, zone: &TimeZone) -> Timestamp {
     let mut random = fastrand::Rng::with_seed(now.as_second().unsigned_abs());
     let delay = Duration::from_secs(random.u64(..DELAY_SECONDS_AT_MOST));
-    let days = zone.to_datetime(last).date().series(1.day());
-    let mut runs = days.filter_map(|day| zone.to_timestamp(day.at(1, 0, 0, 0)).ok());
-    runs.find(|at| *at > last).map_or(Timestamp::MAX, |at| at.max(now) + delay)
+
+    zone.to_datetime(last)
+        .date()
+        .series(1.day())
+        .filter_map(|day| zone.to_timestamp(day.at(1, 0, 0, 0)).ok())
+        .find(|at| *at > last)
+        .map_or(Timestamp::MAX, |at| at.max(now) + delay)
 }

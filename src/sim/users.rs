@@ -48,12 +48,14 @@ impl World {
             self.habits.in_use.remove(&vmid);
             return;
         };
+
         let occurrences = self.habits.between(vmid, now, now + LOOKAHEAD);
-        let edges = occurrences
+        let mut next = occurrences
             .iter()
             .flat_map(|occurrence| [occurrence.from, occurrence.until])
-            .filter(|at| *at > now);
-        let mut next = edges.fold(now + LOOKAHEAD, Timestamp::min);
+            .filter(|at| *at > now)
+            .fold(now + LOOKAHEAD, Timestamp::min);
+
         let present = || {
             occurrences
                 .iter()
@@ -66,12 +68,14 @@ impl World {
             guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
             guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
             // Beside a steady use, bursts make no difference.
-            let begun = occurrences.iter().filter(|occurrence| occurrence.from <= now);
-            let bursts: Option<Vec<_>> = begun
+            let bursts: Option<Vec<_>> = occurrences
+                .iter()
+                .filter(|occurrence| occurrence.from <= now)
                 .map(|occurrence| Some(occurrence.habit.bursts?.starting(occurrence.from)))
                 .collect();
             guest.rhythm.bursts = bursts.and_then(|all| all.first().copied());
         }
+
         let stopped = guest.run == GuestRunState::Stopped;
         let action = if stopped && present().any(|habit| habit.knocks) {
             Some(Event::Knock(Subject::Guest(vmid)))
@@ -81,6 +85,7 @@ impl World {
             let has_finished = routine.on_demand && was_wanted && !wanted && !stopped;
             has_finished.then_some(Event::StopGuest(vmid))
         };
+
         if wanted {
             self.habits.in_use.insert(vmid);
         } else {
@@ -90,6 +95,7 @@ impl World {
             next = if wanted { next.min(now + RETRY_DELAY) } else { next };
             self.apply_event(&action);
         }
+
         self.follow_rhythm(vmid);
         self.queue_at(next, QueuedEvent::Habits(vmid));
     }
@@ -133,7 +139,9 @@ script: [{ at: 2026-01-06T09:00:00Z, stop_guest: 100 }]
             world.advance_to(at(time));
             world.guest(Vmid(101)).unwrap().run == GuestRunState::Running
         };
+
         assert_eq!([runs("05T19:59"), runs("05T20:01"), runs("05T21:01")], [false, true, false]);
+
         world.advance_to(at("08T00:00"));
         assert_eq!(world.time_in_use(), Duration::from_hours(5));
         let missed = MissedUse { guest: Vmid(100), from: at("06T09:00"), until: at("06T10:00") };

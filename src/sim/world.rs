@@ -89,7 +89,7 @@ pub struct World {
     pub(crate) flapping: Flapping,
     pub(crate) stranding: Stranding,
     pub(crate) circles: Circles,
-    pub(crate) story: Vec<LoggedEvent>,
+    pub(crate) log: Vec<LoggedEvent>,
     /// What the script and the users have done, with its time.
     pub(crate) applied: Vec<(Timestamp, Event)>,
     /// Counts events, except the regular reports of the hosts.
@@ -186,9 +186,13 @@ impl World {
                 format!("`timezone: {name}` is not a time zone such as Europe/Berlin")
             })?,
         };
-        let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
-        let backups = jobs.collect::<Result<_, String>>()?;
+        let backups = entries
+            .into_iter()
+            .zip(1..)
+            .map(|(entry, number)| Job::read(entry, number, &zone))
+            .collect::<Result<_, String>>()?;
         let devices = ExternalDevices::read(&file, &zone)?;
+
         let mut world = World::new(file, zone);
         world.set_devices(devices);
         world.backups = backups;
@@ -212,6 +216,7 @@ impl World {
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
         let history = Duration::from_hours(24 * u64::from(file.history_days));
+
         let mut world = World {
             cluster: file.cluster,
             start: file.start,
@@ -250,7 +255,7 @@ impl World {
             flapping: Flapping::default(),
             stranding: Stranding::default(),
             circles: Circles::default(),
-            story: Vec::new(),
+            log: Vec::new(),
             applied: Vec::new(),
             changes: 0,
             woken_macs: Vec::new(),
@@ -258,6 +263,7 @@ impl World {
             authority: None,
             watcher: None,
         };
+
         for guest in &file.guests {
             world.add_guest(guest);
         }
@@ -318,12 +324,12 @@ impl World {
 
     /// The log so far, oldest line first.
     pub fn log(&self) -> &[LoggedEvent] {
-        &self.story
+        &self.log
     }
 
     /// Empties the log, so that a long run does not collect it.
     pub fn take_log(&mut self) -> Vec<LoggedEvent> {
-        std::mem::take(&mut self.story)
+        std::mem::take(&mut self.log)
     }
 
     /// The events that were carried out since the last call.
@@ -395,6 +401,7 @@ impl World {
                 self.carry_out(due);
             }
         }
+
         self.move_time_to(to);
         if let Some(watcher) = self.watcher.clone() {
             watcher(self);
@@ -426,21 +433,23 @@ impl World {
         self.changes
     }
 
-    fn carry_out(&mut self, due: QueuedEvent) {
-        if !matches!(due, QueuedEvent::Host(_, _, PowerStep::Report)) {
+    fn carry_out(&mut self, event: QueuedEvent) {
+        if !matches!(event, QueuedEvent::Host(_, _, PowerStep::Report)) {
             self.changes += 1;
         }
+
         // What people and other programs do may justify new requests.
         let is_from_outside = matches!(
-            due,
+            event,
             QueuedEvent::Script(_)
                 | QueuedEvent::Habits(_)
                 | QueuedEvent::Backup(_)
                 | QueuedEvent::Replicated(_)
                 | QueuedEvent::Ends(_)
         );
-        match due {
-            QueuedEvent::Host(host, boot, stage) => self.host_stage(&host, boot, stage),
+
+        match event {
+            QueuedEvent::Host(host, boot, step) => self.host_stage(&host, boot, step),
             QueuedEvent::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
             QueuedEvent::Task(task, step) => self.task_step(task, step),
             QueuedEvent::Script(event) => {
@@ -458,6 +467,7 @@ impl World {
             QueuedEvent::Ends(task) => self.end_if_running(task),
             QueuedEvent::Backup(job) => self.run_backup(job),
         }
+
         if is_from_outside {
             self.flapping.new_reason();
             self.circles.outside_reason(self.now);
@@ -471,6 +481,7 @@ impl World {
         if passed.is_zero() {
             return;
         }
+
         for host in self.hosts.values().filter(|host| host.phase.draws_power()) {
             *self.tally.awake.entry(host.name.clone()).or_default() += passed;
         }
@@ -481,18 +492,18 @@ impl World {
         if self.quorum_is_missed() {
             self.tally.without_quorum += passed;
         }
+
         self.count_use(to, passed);
         self.now = to;
     }
 
     /// Whether a running host has lost the quorum that it had.
     fn quorum_is_missed(&self) -> bool {
-        let missed = |host: &Host| {
+        self.hosts.values().any(|host| {
             host.had_quorum
                 && !self.hardware.quorate(&host.name)
                 && self.hardware.view(&host.name).is_some()
-        };
-        self.hosts.values().any(missed)
+        })
     }
 
     /// Must be called after every change of membership or votes.
@@ -553,18 +564,18 @@ impl World {
         self.hosts.get_mut(name).expect("names of hosts are checked when the world is read")
     }
 
-    pub(crate) fn queue_at(&mut self, at: Timestamp, due: QueuedEvent) {
+    pub(crate) fn queue_at(&mut self, at: Timestamp, event: QueuedEvent) {
         self.sequence += 1;
-        self.due.insert((at, self.sequence), due);
+        self.due.insert((at, self.sequence), event);
     }
 
-    pub(crate) fn queue_after(&mut self, after: Duration, due: QueuedEvent) {
-        self.queue_at(self.now + after, due);
+    pub(crate) fn queue_after(&mut self, after: Duration, event: QueuedEvent) {
+        self.queue_at(self.now + after, event);
     }
 
     pub(crate) fn log_event(&mut self, who: impl Into<String>, what: impl Into<String>) {
         let event = LoggedEvent { at: self.now, who: who.into(), what: what.into() };
-        self.story.push(event);
+        self.log.push(event);
     }
 
     /// Counts a broken safety rule and logs it.
@@ -600,10 +611,10 @@ impl World {
     }
 
     /// Counts a broken rule if a request for a guest repeats earlier ones without a new reason.
-    pub(crate) fn count_request(&mut self, guest: Vmid, act: GuestAction) {
+    pub(crate) fn count_request(&mut self, guest: Vmid, action: GuestAction) {
         self.stranding.untried.remove(&guest);
-        let circle = self.circles.requested(self.now, guest, &act);
-        if let Some(flaps) = self.flapping.count(self.now, guest, act) {
+        let circle = self.circles.requested(self.now, guest, &action);
+        if let Some(flaps) = self.flapping.count(self.now, guest, action) {
             self.broken(SafetyRule::Flapping, flaps);
         } else {
             self.count_circle(circle);

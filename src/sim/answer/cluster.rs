@@ -56,12 +56,8 @@ pub(super) fn route(context: &mut RequestContext, method: &str, subpath: &[&str]
         ("GET", ["backup"]) => audited(context, &[], |context| context.world.backup_jobs()),
         ("GET", ["replication"]) => {
             context.check_parameters(&[], &[])?;
-            Ok(Value::Array(host_services::replications(
-                context,
-                ReplicationDetail::Config,
-                |_| true,
-            ))
-            .into())
+            let jobs = host_services::replications(context, ReplicationDetail::Config, |_| true);
+            Ok(Value::Array(jobs).into())
         }
         ("GET", ["ceph", "flags"]) => {
             context.require_privilege("/", "Sys.Audit")?;
@@ -94,6 +90,7 @@ fn status(context: &RequestContext) -> Value {
             "ip": host.address, "local": 1, "nodeid": 0, "online": 1, "level": "",
         }]);
     }
+
     let hosts: Vec<&Host> = world.hosts().collect();
     let mut entries = vec![json!({
         "type": "cluster",
@@ -103,6 +100,7 @@ fn status(context: &RequestContext) -> Value {
         "version": world.hardware.config_version(&context.executing_host),
         "quorate": u8::from(world.shows_quorum(&context.executing_host)),
     })];
+
     entries.extend(hosts.into_iter().map(|host| {
         let mut entry = json!({
             "type": "node",
@@ -141,8 +139,10 @@ fn resources(context: &RequestContext) -> Answer {
     context.check_parameters(&["type"], &[])?;
     let kind = context.choice("type", &["vm", "storage", "node", "sdn"])?;
     let wanted = |name: &str| kind.as_deref().is_none_or(|kind| kind == name);
+
     let seen = context.world.guests().filter(|guest| wanted("vm") && sees_guest(context, guest));
     let guests = GuestEntry::list(context, seen);
+
     let mut entries = Vec::new();
     if wanted("node") {
         let used = context.world.used();
@@ -167,14 +167,16 @@ fn resources(context: &RequestContext) -> Answer {
             Value::Object(entry)
         }));
     }
+
     if wanted("storage") {
         entries.extend(storage_resources(context));
     }
     if wanted("sdn") {
         entries.extend(context.world.hosts().filter_map(|host| zone_resource(context, host)));
     }
-    let guests = guests.iter().map(Resource::Guest);
-    let all: Vec<Resource<'_>> = guests.chain(entries.iter().map(Resource::Other)).collect();
+
+    let all: Vec<_> =
+        guests.iter().map(Resource::Guest).chain(entries.iter().map(Resource::Other)).collect();
     Ok(ResponseData::new(&all))
 }
 
@@ -252,6 +254,7 @@ impl<'a> GuestEntry<'a> {
             GuestKind::Vm => "qemu",
             GuestKind::Ct => "lxc",
         };
+
         let known = guest.last_report.filter(|report| is_still_kept(report.at));
         let usage = known.map(|known| {
             let runs = known.status != "stopped";
@@ -274,8 +277,9 @@ impl<'a> GuestEntry<'a> {
                 memhost: is_pve_9.then_some(used),
             }
         });
+
         // A token that may see the guest does not necessarily see its pool.
-        let may = |pool: &&str| context.has_privilege(&format!("/pool/{pool}"), "Pool.Audit");
+        let sees_pool = |pool: &&str| context.has_privilege(&format!("/pool/{pool}"), "Pool.Audit");
         GuestEntry {
             id: format!("{kind}/{}", guest.vmid),
             kind,
@@ -285,7 +289,7 @@ impl<'a> GuestEntry<'a> {
             usage,
             lock: guest.lock.as_deref(),
             tags: &guest.tags,
-            pool: guest.pool.as_deref().filter(may),
+            pool: guest.pool.as_deref().filter(sees_pool),
             hastate: guest.ha.as_ref().map(|ha| ha.state.as_str()),
         }
     }
@@ -301,11 +305,13 @@ fn node_entry(context: &RequestContext, host: &Host, (cpu, mem): (f64, u64)) -> 
         (true, Some(_)) => "online",
         (true, None) => "unknown",
     };
+
     let mut entry = Map::new();
     entry.insert("id".into(), json!(format!("node/{}", host.node)));
     entry.insert("node".into(), json!(host.node));
     entry.insert("type".into(), json!("node"));
     entry.insert("status".into(), json!(status));
+
     if known.is_none() {
         return entry;
     }
@@ -313,6 +319,7 @@ fn node_entry(context: &RequestContext, host: &Host, (cpu, mem): (f64, u64)) -> 
     if !context.has_privilege(&format!("/nodes/{}", host.node), "Sys.Audit") {
         return entry;
     }
+
     entry.insert("maxcpu".into(), json!(host.cores));
     entry.insert("maxmem".into(), json!(host.memory_bytes));
     entry.insert("maxdisk".into(), json!(270_553_174_016_u64));
@@ -346,6 +353,7 @@ fn storage_resources(context: &RequestContext) -> Vec<Value> {
         {
             continue;
         }
+
         let has_storage =
             |host: &&Host| file.hosts.as_ref().is_none_or(|hosts| hosts.contains(&host.name));
         for host in world.hosts().filter(has_storage) {
@@ -353,6 +361,7 @@ fn storage_resources(context: &RequestContext) -> Vec<Value> {
             let active = world.storage_active(storage, &host.name);
             // For a host that has left, PVE keeps showing the last broadcast.
             let available = known && (active || !world.sees(&context.executing_host, &host.name));
+
             let mut entry = json!({
                 "id": format!("storage/{}/{}", host.node, file.name),
                 "storage": file.name,
@@ -375,10 +384,10 @@ fn storage_resources(context: &RequestContext) -> Vec<Value> {
 
 /// The zone that PVE lists for every host, whether it exists or not.
 fn zone_resource(context: &RequestContext, host: &Host) -> Option<Value> {
-    let seen = context.has_privilege("/sdn/zones/localnetwork", "SDN.Audit");
-    if !seen {
+    if !context.has_privilege("/sdn/zones/localnetwork", "SDN.Audit") {
         return None;
     }
+
     let node = &host.node;
     if context.is_pve_9() {
         return Some(json!({
@@ -397,26 +406,29 @@ fn tasks(context: &RequestContext) -> ResponseData {
     let world = &context.world;
     let sees_all = context.has_privilege("/", "Sys.Audit");
     let caller = context.token.caller();
-    let mut entries = Vec::new();
+
     let frozen_at = world.tasks_frozen.filter(|(_, until)| world.now < *until).map(|(at, _)| at);
-    let tasks_then = |then| -> Vec<Task> {
-        world.listed_tasks().filter_map(|task| Task::as_of(task, then)).collect()
-    };
-    let tasks_then = frozen_at.map(tasks_then);
+    let tasks_then: Option<Vec<Task>> = frozen_at
+        .map(|then| world.listed_tasks().filter_map(|task| Task::as_of(task, then)).collect());
     let all: Vec<&Task> = match &tasks_then {
         Some(then) => then.iter().collect(),
         None => world.listed_tasks().collect(),
     };
+
     let mut by_host: BTreeMap<&HostName, (Vec<&Task>, Vec<&Task>)> = BTreeMap::new();
     for task in all.into_iter().rev() {
         let (running, ended) = by_host.entry(&task.host).or_default();
         if task.running() { running.push(task) } else { ended.push(task) }
     }
+
+    let mut entries = Vec::new();
     for host in world.hosts().filter(|host| has_heard_from(context, host)) {
         let Some((running, ended)) = by_host.get(&host.name) else { continue };
         let room_for_ended = TASKS_BROADCAST.saturating_sub(running.len());
-        let listed = running.iter().chain(ended.iter().take(room_for_ended));
-        let visible = listed.filter(|task| sees_all || task.caller == caller);
+        let visible = running
+            .iter()
+            .chain(ended.iter().take(room_for_ended))
+            .filter(|task| sees_all || task.caller == caller);
         entries.extend(visible.map(|task| cluster_task(&host.node, task)));
     }
     ResponseData::new(&entries)
@@ -433,6 +445,7 @@ fn cluster_task<'a>(node: &str, task: &'a Task) -> Cow<'a, RawValue> {
         }
         to_raw_value(&entry).expect("JSON that was made here can be written")
     };
+
     if task.running() {
         return Cow::Owned(entry());
     }
@@ -471,11 +484,13 @@ fn qdevice(context: &RequestContext) -> Value {
     let Some((device, view)) = world.device.as_ref().zip(view) else {
         return json!({});
     };
+
     // systemd stops corosync-qdevice at the start of a shutdown, long before the API.
     let is_shutting_down = world.hosts[&context.executing_host].phase == Phase::Stopping;
     if is_shutting_down || !view.flags.contains(&"Qdevice") {
         return json!({});
     }
+
     let connected = view.device.is_some_and(|(cast, _)| cast > 0);
     let ffsplit = device.algorithm == crate::file::DeviceKind::Ffsplit;
     let last = world.now().strftime("%Y-%m-%dT%H:%M:%S");
@@ -505,6 +520,7 @@ fn join(context: &RequestContext) -> Value {
     let unseen = context.world.unseen_nodes.iter().zip(2..).map(|(node, number): (_, u32)| {
         json!({ "name": node, "nodeid": number.to_string(), "quorum_votes": "1" })
     });
+
     json!({
         "nodelist": context.world.hosts().map(entry).chain(unseen).collect::<Value>(),
         "preferred_node": context.world.hosts[&context.executing_host].node,
@@ -514,20 +530,23 @@ fn join(context: &RequestContext) -> Value {
 }
 
 fn options(context: &RequestContext) -> Value {
-    let mut all: BTreeSet<String> = BTreeSet::new();
-    for guest in context.world.guests().filter(|guest| sees_guest(context, guest)) {
-        all.extend(guest.tags());
-    }
+    let tags: BTreeSet<String> = context
+        .world
+        .guests()
+        .filter(|guest| sees_guest(context, guest))
+        .flat_map(Guest::tags)
+        .collect();
+
     if context.has_privilege("/", "Sys.Audit") {
-        let mut all = json!({
-            "allowed-tags": all, "description": "", "mac_prefix": "BC:24:11",
+        let mut options = json!({
+            "allowed-tags": tags, "description": "", "mac_prefix": "BC:24:11",
         });
         if let Some(policy) = &context.world.shutdown_policy {
-            all["ha"] = json!({ "shutdown_policy": policy });
+            options["ha"] = json!({ "shutdown_policy": policy });
         }
-        all
+        options
     } else {
-        json!({ "allowed-tags": all })
+        json!({ "allowed-tags": tags })
     }
 }
 
@@ -539,19 +558,21 @@ pub(super) fn permissions(context: &RequestContext) -> Answer {
         Some(other) if *other != context.token.id => {
             context.require_privilege("/access", "Sys.Audit")?;
             // Other users do not exist here and have no rights.
-            let user = context.token.its_user().filter(|user| user.id == *other);
-            let Some(user) = user else { return Ok(Value::Object(Map::new()).into()) };
+            let Some(user) = context.token.its_user().filter(|user| user.id == *other) else {
+                return Ok(Value::Object(Map::new()).into());
+            };
             user
         }
         Some(_) | None => context.token.clone(),
     };
+
     let as_numbers = |rights: BTreeMap<String, bool>| -> Value {
         rights.into_iter().map(|(name, propagates)| (name, json!(u8::from(propagates)))).collect()
     };
     let data: Map<String, Value> = match context.params.get("path") {
         Some(path) => {
             let rights = context.world.rights_on(&token, path, major);
-            Map::from_iter([(path.clone(), as_numbers(rights))])
+            std::iter::once((path.clone(), as_numbers(rights))).collect()
         }
         None => context
             .world

@@ -39,15 +39,18 @@ pub(super) fn route(
         }
         _ => return Err(ApiRefusal::NotThere),
     };
+
     // PVE checks the type of the number before any right, but its range only later.
     let Ok(number) = vmid.parse::<u32>() else {
         return Err(bad_parameter("vmid", format!("type check ('integer') failed - got '{vmid}'")));
     };
     context.require_privilege(&acl_path, privilege)?;
+
     let vmid = Vmid(number);
     if subpath == ["rrddata"] {
         return past::of_guest(&context, vmid);
     }
+
     let known = known_parameters(method, subpath, kind);
     forwarded(context, node, known, |context| {
         if number < 100 {
@@ -56,6 +59,7 @@ pub(super) fn route(
                 "invalid format - value does not look like a valid VM ID\n",
             ));
         }
+
         match (method, subpath) {
             ("GET", ["config"]) => {
                 local_guest(context, kind, vmid).map(|guest| config(context, guest).into())
@@ -125,14 +129,17 @@ pub(super) fn local_guest<'a>(
     kind: GuestKind,
     vmid: Vmid,
 ) -> Result<&'a Guest, ApiRefusal> {
-    let guest = context.world.guest(vmid);
-    guest.filter(|guest| guest.host == context.executing_host && guest.kind == kind).ok_or_else(
-        || {
-            let folder = if kind == GuestKind::Ct { "lxc" } else { "qemu-server" };
+    context
+        .world
+        .guest(vmid)
+        .filter(|guest| guest.host == context.executing_host && guest.kind == kind)
+        .ok_or_else(|| {
+            let directory = if kind == GuestKind::Ct { "lxc" } else { "qemu-server" };
             let node = &context.world.hosts[&context.executing_host].node;
-            failed(format!("Configuration file 'nodes/{node}/{folder}/{vmid}.conf' does not exist"))
-        },
-    )
+            failed(format!(
+                "Configuration file 'nodes/{node}/{directory}/{vmid}.conf' does not exist"
+            ))
+        })
 }
 
 pub(super) fn require_unlocked(guest: &Guest) -> Result<(), ApiRefusal> {
@@ -175,6 +182,7 @@ pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
     for (key, line) in guest.current_config() {
         add(key, json!(line));
     }
+
     if guest.onboot {
         add("onboot", json!(1));
     }
@@ -193,6 +201,7 @@ pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
     if let Some(lock) = &guest.lock {
         add("lock", json!(lock));
     }
+
     if guest.hibernated {
         let first_disk = guest.disks.first().map_or("local", |disk| disk.storage.as_str());
         let storage = guest.config.get("vmstatestorage").map_or(first_disk, String::as_str);
@@ -213,6 +222,7 @@ fn hardware_keys(guest: &Guest) -> Vec<(String, Value)> {
         let vmid = guest.vmid;
         format!("{storage}:{vmid}/vm-{vmid}-disk-{index}.raw,size={gib}G")
     };
+
     match guest.kind {
         GuestKind::Vm => {
             add("memory", json!(guest.memory_mib.to_string()));
@@ -225,6 +235,7 @@ fn hardware_keys(guest: &Guest) -> Vec<(String, Value)> {
             add("ostype", json!("l26"));
             add("scsihw", json!("virtio-scsi-pci"));
             add("smbios1", json!(format!("uuid=4b4f5d52-0e29-4d0e-a0c4-{tail:012}")));
+
             for (index, disk) in guest.disks.iter().enumerate() {
                 add(&format!("scsi{index}"), json!(volume(&disk.storage, index, disk.gib)));
             }
@@ -240,6 +251,7 @@ fn hardware_keys(guest: &Guest) -> Vec<(String, Value)> {
             add("swap", json!(0));
             let hwaddr = default_mac(guest.vmid);
             add("net0", json!(format!("name=eth0,bridge=vmbr0,hwaddr={hwaddr},type=veth")));
+
             for (index, disk) in guest.disks.iter().enumerate() {
                 let line = volume(&disk.storage, index, disk.gib);
                 if index == 0 {
@@ -318,9 +330,11 @@ pub(super) fn ha_request(
         HaRequested::Migrate(to) => GuestAction::Move { from: at.clone(), to: to.clone() },
     };
     context.world.count_request(guest.vmid, action);
+
     let id = context.world.begin_task(&at, kind, Some(guest.vmid), &caller, TaskAction::Nothing);
     context.world.add_to_task_log(id, text);
     context.world.queue_task_step(id, Duration::from_millis(700), crate::task::Step::Done);
+
     if let Some(ha) =
         context.world.guests.get_mut(&guest.vmid).and_then(|managed| managed.ha.as_mut())
     {
@@ -359,6 +373,7 @@ fn start(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
             return Err(failed(format!("CT {vmid} already running")));
         }
     }
+
     let name = if kind == GuestKind::Ct { "vzstart" } else { "qmstart" };
     answer_with_task(context, name, vmid, TaskAction::Start)
 }
@@ -368,10 +383,12 @@ fn shut_down(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answe
     let timeout = context.number("timeout")?;
     let guest = local_guest(context, kind, vmid)?.clone();
     let seconds = timeout.or(guest.startup.down.map(u64::from)).unwrap_or(SHUTDOWN_TIMEOUT);
+
     if guest.ha.is_some() {
         let text = format!("Requesting HA stop for {} {vmid}", guest.kind_in_capitals());
         return ha_request(context, &guest, "hastop", &text, HaRequested::Stop);
     }
+
     if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
@@ -382,6 +399,7 @@ fn shut_down(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answe
         let what = format!("{kind} {vmid} was asked to stop hard where it heeds no shutdown");
         context.world.broken(SafetyRule::Guests, what);
     }
+
     let name = if kind == GuestKind::Ct { "vzshutdown" } else { "qmshutdown" };
     answer_with_task(
         context,
@@ -394,6 +412,7 @@ fn shut_down(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answe
 fn stop(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let guest = local_guest(context, kind, vmid)?.clone();
     context.world.broken(SafetyRule::Guests, format!("{kind} {vmid} was asked to stop hard"));
+
     if guest.ha.is_some() {
         let text = format!("Requesting HA stop for {} {vmid}", guest.kind_in_capitals());
         return ha_request(context, &guest, "hastop", &text, HaRequested::Stop);
@@ -401,6 +420,7 @@ fn stop(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
+
     let name = if kind == GuestKind::Ct { "vzstop" } else { "qmstop" };
     answer_with_task(context, name, vmid, TaskAction::Stop)
 }
@@ -410,6 +430,7 @@ fn suspend(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer 
     if kind == GuestKind::Ct {
         return Err(failed("checkpointing containers is not simulated"));
     }
+
     let to_disk = context.flag("todisk")?;
     if context.params.contains_key("statestorage") && !to_disk {
         let text = if context.is_pve_9() {
@@ -419,6 +440,7 @@ fn suspend(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer 
         };
         return Err(bad_parameter("todisk", text));
     }
+
     let guest = local_guest(context, kind, vmid)?.clone();
     if to_disk {
         context.require_privilege(&format!("/vms/{vmid}"), "VM.Config.Disk")?;
@@ -426,12 +448,14 @@ fn suspend(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer 
         let storage = context.params.get("statestorage").cloned().unwrap_or(default_storage);
         context.require_privilege(&format!("/storage/{storage}"), "Datastore.AllocateSpace")?;
     }
+
     if guest.run == GuestRunState::Stopped {
         return Err(failed(format!("VM {vmid} not running")));
     }
     if !to_disk {
         return answer_with_task(context, "qmpause", vmid, TaskAction::Pause);
     }
+
     if guest.ha.is_some() {
         return Err(failed("Cannot suspend HA managed VM to disk"));
     }

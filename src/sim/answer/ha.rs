@@ -7,7 +7,6 @@ use spot_model::HostName;
 use super::cluster::audited;
 use super::{Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, failed};
 use crate::guests::{Guest, HaRequested};
-use crate::power::Host;
 
 pub(super) fn route(context: &mut RequestContext, method: &str, subpath: &[&str]) -> Answer {
     match (method, subpath) {
@@ -42,8 +41,11 @@ fn sid(guest: &Guest) -> String {
 }
 
 fn master(context: &RequestContext) -> Option<HostName> {
-    let quorate = |host: &&Host| context.world.quorate(&host.name);
-    context.world.hosts().find(quorate).map(|host| host.name.clone())
+    context
+        .world
+        .hosts()
+        .find(|host| context.world.quorate(&host.name))
+        .map(|host| host.name.clone())
 }
 
 fn ha_current(context: &RequestContext) -> Value {
@@ -56,6 +58,7 @@ fn ha_current(context: &RequestContext) -> Value {
         "id": "quorum", "type": "quorum", "node": asked_node,
         "quorate": u8::from(quorate), "status": quorum,
     })];
+
     let services = ha_services(context);
     let second = world.now().as_second();
     let date = ha_date(world.now());
@@ -72,6 +75,7 @@ fn ha_current(context: &RequestContext) -> Value {
             "status": "armed (CRM watchdog active)",
         }));
     }
+
     for host in world.hosts() {
         let node = &host.node;
         let busy = services.iter().any(|guest| guest.host == host.name);
@@ -90,6 +94,7 @@ fn ha_current(context: &RequestContext) -> Value {
             "status": format!("{node} ({mode}{watchdog}, {date})"),
         }));
     }
+
     entries.extend(services.iter().map(|guest| {
         let sid = sid(guest);
         let node = &world.hosts[&guest.host].node;
@@ -107,6 +112,7 @@ fn manager_status(context: &RequestContext) -> Value {
     let world = &context.world;
     let quorate = if world.quorate(&context.executing_host) { "1" } else { "" };
     let services = ha_services(context);
+
     let mut lrm = Map::new();
     let mut nodes = Map::new();
     for host in world.hosts() {
@@ -118,6 +124,7 @@ fn manager_status(context: &RequestContext) -> Value {
                 "timestamp": world.now().as_second(),
             }),
         );
+
         let seen = world.sees(&context.executing_host, &host.name) && world.ha_sees(&host.name);
         let word = match (seen, world.in_maintenance.contains(&host.name)) {
             (false, _) => "unknown",
@@ -126,12 +133,14 @@ fn manager_status(context: &RequestContext) -> Value {
         };
         nodes.insert(host.node.clone(), json!(word));
     }
+
     let service = |guest: &Guest| {
         let ha = guest.ha.as_ref().expect("filtered");
         let node = &world.hosts[&guest.host].node;
         (sid(guest), json!({ "node": node, "state": ha.state, "uid": world.digest(&sid(guest)) }))
     };
     let service_status: Map<String, Value> = services.iter().map(service).collect();
+
     let mut manager = json!({
         "node_status": nodes,
         "service_status": service_status,
@@ -143,6 +152,7 @@ fn manager_status(context: &RequestContext) -> Value {
     if let Some(master) = master(context) {
         manager["master_node"] = json!(world.hosts[&master].node);
     }
+
     json!({
         "lrm_status": lrm,
         "manager_status": manager,
@@ -235,6 +245,7 @@ fn ha_resource(context: &RequestContext, wanted: &str) -> Answer {
 fn ha_migrate(context: &mut RequestContext, wanted: &str) -> Answer {
     context.require_privilege("/", "Sys.Console")?;
     context.check_parameters(&["node"], &["node"])?;
+
     let services = ha_services(context);
     let Some(guest) = services.iter().find(|guest| sid(guest) == wanted) else {
         return Err(failed(format!("resource '{wanted}' is not HA managed")));
@@ -243,6 +254,7 @@ fn ha_migrate(context: &mut RequestContext, wanted: &str) -> Answer {
     let Some(target) = context.world.by_node(&node).map(|host| host.name.clone()) else {
         return Err(bad_parameter("node", format!("no such cluster node '{node}'")));
     };
+
     context.require_quorum()?;
     context.world.ha_set_requested(guest.vmid, HaRequested::Migrate(target));
     let data = if context.is_pve_9() {

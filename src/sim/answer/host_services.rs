@@ -21,6 +21,7 @@ pub(super) fn storages(context: &RequestContext) -> Answer {
         context.has_privilege(&path, "Datastore.Audit")
             || context.has_privilege(&path, "Datastore.AllocateSpace")
     });
+
     let entry = |file: &crate::file::StorageFile| {
         let mut entry = json!({
             "storage": file.name, "type": file.kind, "content": file.content,
@@ -33,8 +34,8 @@ pub(super) fn storages(context: &RequestContext) -> Answer {
             entry["server"] = json!(address);
         }
         if let Some(hosts) = &file.hosts {
-            let nodes = hosts.iter().map(|host| world.hosts[host].node.as_str());
-            entry["nodes"] = json!(nodes.collect::<Vec<_>>().join(","));
+            let nodes: Vec<_> = hosts.iter().map(|host| world.hosts[host].node.as_str()).collect();
+            entry["nodes"] = json!(nodes.join(","));
         }
         entry
     };
@@ -46,10 +47,12 @@ pub(super) fn pools(context: &RequestContext) -> Answer {
     context.check_parameters(&["poolid", "type"], &[])?;
     let all: BTreeSet<String> =
         context.world.guests().filter_map(|guest| guest.pool.clone()).collect();
-    let seen = all
+    let visible: Value = all
         .into_iter()
-        .filter(|pool| context.has_privilege(&format!("/pool/{pool}"), "Pool.Audit"));
-    Ok(seen.map(|pool| json!({ "poolid": pool })).collect::<Value>().into())
+        .filter(|pool| context.has_privilege(&format!("/pool/{pool}"), "Pool.Audit"))
+        .map(|pool| json!({ "poolid": pool }))
+        .collect();
+    Ok(visible.into())
 }
 
 /// `GET /pools/{poolid}`: a token that may see the pool sees all its guests.
@@ -83,6 +86,7 @@ pub(super) fn replications(
     let seen = |guest: &&Guest| {
         context.has_privilege(&format!("/vms/{}", guest.vmid), "VM.Audit") && is_wanted(guest)
     };
+
     let mut jobs = Vec::new();
     for guest in world.guests().filter(seen) {
         let running = world.replicating.get(&guest.vmid);
@@ -121,8 +125,9 @@ fn require_ceph(context: &RequestContext) -> Result<(), super::ApiRefusal> {
 /// `GET /nodes/{n}/ceph/mon`: every monitor of the cluster.
 pub(super) fn monitors(context: &RequestContext) -> Answer {
     require_ceph(context)?;
-    let hosts = context.world.hosts.values();
-    let monitors = hosts.filter(|host| host.ceph.iter().any(|daemon| daemon == "mon"));
+
+    let monitors =
+        context.world.hosts.values().filter(|host| host.ceph.iter().any(|daemon| daemon == "mon"));
     let entry = |host: &crate::power::Host| {
         json!({
             "name": host.node, "host": host.node, "addr": format!("{}:6789/0", host.address),
@@ -135,19 +140,25 @@ pub(super) fn monitors(context: &RequestContext) -> Answer {
 /// `GET /nodes/{n}/ceph/mgr` and `/mds`: every daemon of this `kind` in the cluster.
 pub(super) fn daemons(context: &RequestContext, kind: &str) -> Answer {
     require_ceph(context)?;
-    let hosts =
-        context.world.hosts.values().filter(|host| host.ceph.iter().any(|daemon| daemon == kind));
+
     let running = if kind == "mgr" { "standby" } else { "up:standby" };
-    let entries = hosts.map(|host| {
-        let state = if host.phase.in_cluster() { running } else { "stopped" };
-        json!({ "name": host.node, "host": host.node, "state": state })
-    });
-    Ok(entries.collect::<Value>().into())
+    let entries: Value = context
+        .world
+        .hosts
+        .values()
+        .filter(|host| host.ceph.iter().any(|daemon| daemon == kind))
+        .map(|host| {
+            let state = if host.phase.in_cluster() { running } else { "stopped" };
+            json!({ "name": host.node, "host": host.node, "state": state })
+        })
+        .collect();
+    Ok(entries.into())
 }
 
 /// `GET /nodes/{n}/ceph/osd`: the tree of disks.
 pub(super) fn disks(context: &RequestContext) -> Answer {
     require_ceph(context)?;
+
     let host = |host: &crate::power::Host| {
         let disks = host.ceph.iter().filter(|daemon| daemon.parse::<u32>().is_ok());
         let disk = |id: &String| json!({ "id": id, "name": format!("osd.{id}"), "type": "osd" });
@@ -156,6 +167,7 @@ pub(super) fn disks(context: &RequestContext) -> Answer {
             "children": disks.map(disk).collect::<Value>(),
         })
     };
+
     let hosts: Value = context.world.hosts.values().map(host).collect();
     let root = json!({ "id": "-1", "name": "default", "type": "root", "children": hosts });
     let flags = if context.world.noout { "noout" } else { "" };
@@ -179,6 +191,7 @@ pub(super) fn safety(context: &RequestContext) -> Answer {
     let service = context.params.get("service").cloned().unwrap_or_default();
     context.choice("service", &["osd", "mon", "mds"])?;
     let id = context.params.get("id").cloned().unwrap_or_default();
+
     let mut data = Map::new();
     data.insert("safe".into(), json!(u8::from(!context.world.ceph_needed)));
     if context.world.ceph_needed {

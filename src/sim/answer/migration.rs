@@ -28,8 +28,12 @@ fn missing_storages(context: &RequestContext, guest: &Guest, host: &HostName) ->
             storage.file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host))
         })
     };
-    let missing = guest.disks.iter().map(|disk| disk.storage.clone());
-    missing.filter(|storage| !is_available(storage)).collect()
+    guest
+        .disks
+        .iter()
+        .map(|disk| disk.storage.clone())
+        .filter(|storage| !is_available(storage))
+        .collect()
 }
 
 /// HA resources on a host that must not run beside the guest.
@@ -62,6 +66,7 @@ fn sid(context: &RequestContext, vmid: Vmid) -> String {
 pub(super) fn precondition(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let guest = local_guest(context, kind, vmid)?;
     context.require_quorum()?;
+
     let mut data = match kind {
         GuestKind::Ct => container_precondition(context, guest),
         GuestKind::Vm => {
@@ -102,10 +107,12 @@ fn vm_precondition(context: &RequestContext, guest: &Guest) -> Value {
             not_allowed.insert(node, json!({ "unavailable_storages": missing }));
         }
     }
+
     let local_disks = local_disks(context, guest);
     let mut resources: Vec<String> =
         (0..guest.hostpci.len()).map(|index| format!("hostpci{index}")).collect();
     resources.extend(guest.config.keys().filter(|key| key.starts_with("usb")).cloned());
+
     let mut data = json!({
         "running": running, "local_disks": local_disks, "local_resources": resources,
     });
@@ -146,8 +153,8 @@ fn local_disks(context: &RequestContext, guest: &Guest) -> Vec<Value> {
             entry
         })
         .collect();
-    let lines = context.world.local_lines(guest);
-    let further = lines.into_iter().map(|(key, volume, line)| {
+
+    let further = context.world.local_lines(guest).into_iter().map(|(key, volume, line)| {
         let image = u8::from(line.split(',').any(|option| option == "media=cdrom"));
         let mut entry = json!({
             "cdrom": image, "drivename": key, "is_attached": u8::from(!key.starts_with("unused")),
@@ -162,6 +169,7 @@ fn local_disks(context: &RequestContext, guest: &Guest) -> Vec<Value> {
         }
         entry
     });
+
     disks.into_iter().chain(further).collect()
 }
 
@@ -184,16 +192,19 @@ fn read_options(context: &RequestContext, kind: GuestKind) -> Result<MigrationOp
     let restart = context.flag("restart")?;
     let with_conntrack_state = context.flag("with-conntrack-state")?;
     let timeout = if kind == GuestKind::Ct { context.number("timeout")? } else { None };
+
     for name in ["force", "migration_type", "migration_network"] {
         if context.params.contains_key(name) {
             return Err(bad_parameter(name, "Only root may use this option."));
         }
     }
+
     let bwlimit = match context.params.get("bwlimit").map(|text| text.parse::<u64>()) {
         Some(Ok(kib)) => Some(kib),
         Some(Err(_)) => return Err(bad_parameter("bwlimit", "type check ('number') failed")),
         None => None,
     };
+
     Ok(MigrationOptions {
         online,
         with_local_disks,
@@ -221,6 +232,7 @@ fn check_mode(guest: &Guest, options: &MigrationOptions) -> Result<(), ApiRefusa
 pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let options = read_options(context, kind)?;
     context.require_quorum()?;
+
     let node = context.params["target"].clone();
     if context.world.hosts[&context.executing_host].node == node {
         return Err(bad_parameter("target", "target is local node."));
@@ -228,6 +240,7 @@ pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid)
     let Some(to) = context.world.by_node(&node).map(|host| host.name.clone()) else {
         return Err(failed(format!("no such cluster node '{node}'")));
     };
+
     let guest = local_guest(context, kind, vmid)?.clone();
     let running = guest.run != GuestRunState::Stopped;
     if kind == GuestKind::Vm {
@@ -237,6 +250,7 @@ pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid)
     if let Some(storage) = missing_storages(context, &guest, &to).first() {
         return Err(failed(format!("storage '{storage}' is not available on node '{node}'")));
     }
+
     context.count_move_to_absent(&to, &format!("{kind} {vmid} was asked to move"));
     let is_replicated_live = !guest.replicated_to.is_empty() && kind == GuestKind::Vm && running;
     if is_replicated_live && !guest.replicated_to.contains(&to) {
@@ -247,6 +261,7 @@ pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid)
     if kind == GuestKind::Ct && running {
         context.world.count_restart_on(&guest, &to);
     }
+
     let at = context.executing_host.clone();
     let caller = context.token.caller();
     if guest.ha.is_some() {
@@ -256,6 +271,7 @@ pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid)
         );
         return ha_request(context, &guest, "hamigrate", &text, HaRequested::Migrate(to));
     }
+
     let local = context.world.bytes_to_copy(&guest, &to);
     let copies_disks = options.with_local_disks || !running || kind == GuestKind::Ct;
     let action = TaskAction::Migrate {
@@ -265,6 +281,7 @@ pub(super) fn migrate(context: &mut RequestContext, kind: GuestKind, vmid: Vmid)
         patience: options.timeout.map_or(RESTART_PATIENCE, Duration::from_secs),
         bytes_per_second: options.bwlimit.filter(|kib| *kib > 0).map(|kib| kib * 1024),
     };
+
     let name = if kind == GuestKind::Ct { "vzmigrate" } else { "qmigrate" };
     let id = context.world.begin_task(&at, name, Some(vmid), &caller, action);
     if options.with_conntrack_state {

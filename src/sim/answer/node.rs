@@ -95,8 +95,9 @@ pub(super) fn route(
         // The asked host answers these two itself: the index and the request for a wake-up packet.
         ("GET", []) => {
             let newer = context.is_pve_9().then_some("query-oci-repo-tags");
-            let names = INDEX.into_iter().chain(newer);
-            Ok(names.map(|name| json!({ "name": name })).collect::<Value>().into())
+            let entries: Value =
+                INDEX.into_iter().chain(newer).map(|name| json!({ "name": name })).collect();
+            Ok(entries.into())
         }
         ("POST", ["wakeonlan"]) => wake(&mut context, node),
         ("GET", ["status"]) => {
@@ -212,10 +213,12 @@ fn migration_capabilities(context: &mut RequestContext) -> Answer {
 }
 
 fn machine_types(context: &mut RequestContext) -> Answer {
-    let versions = context.world.hosts[&context.executing_host].qemu.and_older();
-    let machines =
-        versions.map(|qemu| json!({ "id": qemu.machine(), "type": "i440fx", "version": qemu }));
-    Ok(Value::from_iter(machines).into())
+    let machines: Value = context.world.hosts[&context.executing_host]
+        .qemu
+        .and_older()
+        .map(|qemu| json!({ "id": qemu.machine(), "type": "i440fx", "version": qemu }))
+        .collect();
+    Ok(machines.into())
 }
 
 fn replications(context: &mut RequestContext) -> Answer {
@@ -252,6 +255,7 @@ pub(super) fn forwarded(
 ) -> Answer {
     let forwarding_takes = context.forward(node)?;
     context.check_parameters(known, &[])?;
+
     let mut data = act(&mut context)?;
     data.takes += forwarding_takes;
     Ok(data)
@@ -259,12 +263,16 @@ pub(super) fn forwarded(
 
 /// The list of the host's ZFS pools, or the status of the one with this `name`.
 fn zfs(context: &RequestContext, name: Option<&str>) -> Answer {
-    let mut pools = context.world.hosts[&context.executing_host].upkeep.pools.iter();
+    let pools = &context.world.hosts[&context.executing_host].upkeep.pools;
     let Some(name) = name else {
-        let listed = pools.map(|pool| json!({ "name": pool.file.name, "health": pool.health() }));
-        return Ok(Value::from_iter(listed).into());
+        let listed: Value = pools
+            .iter()
+            .map(|pool| json!({ "name": pool.file.name, "health": pool.health() }))
+            .collect();
+        return Ok(listed.into());
     };
-    let pool = pools.find(|pool| pool.file.name == name).ok_or(ApiRefusal::NotThere)?;
+
+    let pool = pools.iter().find(|pool| pool.file.name == name).ok_or(ApiRefusal::NotThere)?;
     let scan = pool.scan_text(context.world.zone());
     Ok(json!({ "name": name, "state": pool.health(), (pool.scan_heading()): scan }).into())
 }
@@ -272,14 +280,17 @@ fn zfs(context: &RequestContext, name: Option<&str>) -> Answer {
 /// The CA of the cluster, if that is served on sockets, and the host's certificate, if its file
 /// describes one.
 fn certificates(context: &RequestContext) -> Value {
-    let authority = context.world.authority.as_ref();
-    let entry = |pem: &String| json!({ "filename": "pve-root-ca.pem", "pem": pem });
+    let authority = context
+        .world
+        .authority
+        .as_ref()
+        .map(|pem| json!({ "filename": "pve-root-ca.pem", "pem": pem }));
     let of_host =
         context.world.hosts[&context.executing_host].upkeep.certificate.map(|(file, ends)| {
             let name = if file.acme { "pveproxy-ssl.pem" } else { "pve-ssl.pem" };
             json!({ "filename": name, "notafter": ends.as_second() })
         });
-    Value::Array(authority.map(entry).into_iter().chain(of_host).collect())
+    authority.into_iter().chain(of_host).collect()
 }
 
 pub(super) fn version(context: &RequestContext) -> Value {
@@ -297,6 +308,7 @@ fn repoid(host: &Host) -> &'static str {
 fn wake(context: &mut RequestContext, node: &str) -> Answer {
     context.require_privilege(&format!("/nodes/{node}"), "Sys.PowerMgmt")?;
     context.check_parameters(&[], &[])?;
+
     let Some(target) = context.world.by_node(node) else {
         return Err(failed(format!("no such cluster node '{node}'")));
     };
@@ -306,6 +318,7 @@ fn wake(context: &mut RequestContext, node: &str) -> Answer {
     let Some(property) = target.wakeonlan.clone() else {
         return Err(failed(format!("No wake on LAN MAC address defined for '{node}'!")));
     };
+
     let mac = property.split(',').next().unwrap_or_default().trim_start_matches("mac=").to_owned();
     if let Ok(mac) = mac.parse::<Mac>() {
         let mut frame = vec![0xff; 6];
@@ -321,6 +334,7 @@ fn status(context: &RequestContext) -> Value {
     let host = &world.hosts[&context.executing_host];
     let (share, used) = world.used()[&context.executing_host];
     let free = host.memory_bytes.saturating_sub(used);
+
     let mut memory = json!({ "free": free, "total": host.memory_bytes, "used": used });
     let mut cpu = json!({
         "cores": host.cores, "cpus": host.cores, "flags": host.processor.flags, "hvm": "",
@@ -331,6 +345,7 @@ fn status(context: &RequestContext) -> Value {
         cpu["family"] = json!("25");
         cpu["vendor"] = json!(host.processor.vendor);
     }
+
     let kernel = if is_pve_9 { "6.17.2-pve" } else { "6.8.12-pve" };
     json!({
         "boot-info": { "mode": "legacy-bios" },
@@ -358,6 +373,7 @@ fn status(context: &RequestContext) -> Value {
 /// PVE checks nothing here; the simulated cluster counts the consequences.
 fn shut_down(context: &mut RequestContext) -> Answer {
     context.check_parameters(&["command"], &["command"])?;
+
     let at = context.executing_host.clone();
     if context.choice("command", &["reboot", "shutdown"])?.as_deref() == Some("shutdown") {
         context.world.log_event(at.as_str(), "was asked over the API to power off");
@@ -387,6 +403,7 @@ fn config(context: &mut RequestContext) -> Answer {
         properties.insert(9, "location");
     }
     let wanted = context.choice("property", &properties)?;
+
     let host = &context.world.hosts[&context.executing_host];
     let mut all = Map::new();
     if let Some(property) = &host.wakeonlan {
@@ -397,6 +414,7 @@ fn config(context: &mut RequestContext) -> Answer {
     if host.upkeep.certificate.is_some_and(|(file, _)| file.acme) {
         all.insert("acmedomain0".into(), json!(format!("{}.example.org", host.node)));
     }
+
     if let Some(wanted) = wanted {
         all.retain(|name, _| *name == wanted);
     }
@@ -416,6 +434,7 @@ fn set_config(context: &mut RequestContext) -> Answer {
             let file = format!("/etc/pve/nodes/{node}/config.tmp.173");
             return Err(failed(format!("unable to open file '{file}' - Permission denied")));
         }
+
         let at = context.executing_host.clone();
         context.world.host_mut(&at).wakeonlan = Some(text);
     }
@@ -441,6 +460,7 @@ fn storages(context: &RequestContext) -> Value {
     let at = &context.executing_host;
     let wanted = context.params.get("storage");
     let content = context.params.get("content");
+
     let entry = |storage: &Storage| {
         let file = &storage.file;
         let active = world.storage_active(storage, at);
@@ -457,6 +477,7 @@ fn storages(context: &RequestContext) -> Value {
         }
         entry
     };
+
     let seen = |storage: &&Storage| {
         let file = &storage.file;
         let path = format!("/storage/{}", file.name);
@@ -470,16 +491,19 @@ fn storages(context: &RequestContext) -> Value {
             || context.has_privilege(&path, "Datastore.AllocateSpace");
         is_on_host && is_wanted && may_see
     };
+
     world.storages.values().filter(seen).map(entry).collect()
 }
 
 /// The content of a storage, as far as it is simulated. PVE lists a snippet only to a token that
 /// may allocate on the storage (`check_volume_access`).
 fn snippets(context: &RequestContext, storage: &str) -> Value {
-    let may = context.has_privilege(&format!("/storage/{storage}"), "Datastore.Allocate");
-    let all = context.world.hosts[&context.executing_host].snippets.iter();
-    let seen = all.filter(|volume| may && volume.split(':').next() == Some(storage));
-    seen.map(|volume| json!({ "volid": volume, "content": "snippets", "format": "snippet" }))
+    let may_list = context.has_privilege(&format!("/storage/{storage}"), "Datastore.Allocate");
+    context.world.hosts[&context.executing_host]
+        .snippets
+        .iter()
+        .filter(|volume| may_list && volume.split(':').next() == Some(storage))
+        .map(|volume| json!({ "volid": volume, "content": "snippets", "format": "snippet" }))
         .collect()
 }
 
@@ -506,6 +530,7 @@ pub(super) fn live_entry(context: &RequestContext, guest: &Guest) -> Value {
         "maxdisk": guest.disks.first().map_or(0, |disk| disk.gib << 30),
         "netin": 0, "netout": 0,
     });
+
     match guest.kind {
         GuestKind::Ct => {
             for name in ["diskread", "diskwrite", "swap", "maxswap"] {
@@ -516,6 +541,7 @@ pub(super) fn live_entry(context: &RequestContext, guest: &Guest) -> Value {
         GuestKind::Vm if context.is_pve_9() => entry["memhost"] = json!(used),
         GuestKind::Vm => {}
     }
+
     if runs {
         entry["pid"] = json!(guest.pid);
         if context.is_pve_9() {
@@ -527,6 +553,7 @@ pub(super) fn live_entry(context: &RequestContext, guest: &Guest) -> Value {
             }
         }
     }
+
     if let Some(lock) = &guest.lock {
         entry["lock"] = json!(lock);
     }
@@ -548,6 +575,7 @@ impl World {
             *cores += guest.cpu_share() * f64::from(guest.cores);
             *memory += ((guest.memory_mib << 20) as f64 * guest.memory) as u64;
         }
+
         let used = |host: &Host| {
             let (cores, memory) = by_guests.get(&host.name).copied().unwrap_or_default();
             let host_memory = (host.memory_bytes as f64 * host.memory) as u64;

@@ -34,6 +34,7 @@ impl Frame {
         context.check_parameters(&["timeframe", "cf"], &["timeframe"])?;
         let maximum = context.choice("cf", &["AVERAGE", "MAX"])?.as_deref() == Some("MAX");
         let frame = context.choice("timeframe", &["hour", "day", "week", "month", "year"])?;
+
         let (step, rows) = match (frame.as_deref(), context.is_pve_9()) {
             (Some("day"), true) => (60, 1_440),
             (Some("week"), true) => (1_800, 336),
@@ -62,6 +63,7 @@ pub(super) fn of_host(context: &RequestContext, node: &str) -> Answer {
     let host = context.world.by_node(node).ok_or_else(|| no_file(node))?;
     let (share, memory) = context.world.used()[&host.name];
     let since = context.world.habits.history_since.as_second();
+
     let row = |time: i64| {
         if time <= since || !host.phase.in_cluster() {
             return json!({ "time": time });
@@ -125,6 +127,7 @@ pub(super) fn of_guest(context: &RequestContext, vmid: Vmid) -> Answer {
     let since = world.habits.history_since.as_second();
     let reported = routine.is_some() || world.hosts[&guest.host].phase.in_cluster();
     let size = Size { maxcpu: guest.cores, maxmem: guest.memory_mib << 20 };
+
     let row = |time: i64| {
         // PVE keeps a value only if it is known for half of the row.
         let known = reported && time - frame.step / 2 >= since;
@@ -139,8 +142,10 @@ pub(super) fn of_guest(context: &RequestContext, vmid: Vmid) -> Answer {
             None => (guest.run != GuestRunState::Stopped)
                 .then(|| (guest.cpu, (guest.network_rate + guest.disk_rate) as f64)),
         };
-        let load = load.map(|(cpu, rate)| (with_configured_spikes(guest, &frame, time, cpu), rate));
-        let load = load.map(|(cpu, rate)| row_load(guest, cpu, rate));
+
+        let load = load.map(|(cpu, rate)| {
+            row_load(guest, with_configured_spikes(guest, &frame, time, cpu), rate)
+        });
         let pressure = (load.is_some() && context.is_pve_9()).then(Pressure::default);
         GuestRow { time, size: known.then_some(size), load, pressure }
     };
@@ -160,6 +165,7 @@ fn load_by_habits(
     let share = |occurrence: &Occurrence<'_>| {
         (within(occurrence.until) - within(occurrence.from)) as f64 / frame.step as f64
     };
+
     let mut cpu = IDLE_CPU;
     let mut rate = IDLE_RATE;
     let mut used = 0.0;
@@ -181,6 +187,7 @@ fn load_by_habits(
         rate += occurrence.habit.bytes_per_second() as f64 * weight;
         used += share(occurrence);
     }
+
     if spikes && frame.maximum {
         cpu = cpu.max(SPIKE_CPU);
     } else if spikes {

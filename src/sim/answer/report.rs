@@ -17,16 +17,20 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let mut out = String::new();
     let host = &world.hosts[at];
     let is_pve_9 = host.major() >= 9;
+
     let _ = writeln!(out, "==== general system info ====\n");
     command(&mut out, "hostname", &host.node);
     command(&mut out, "date -R", &world.now().strftime("%a, %d %b %Y %H:%M:%S +0000").to_string());
     command(&mut out, "pveversion --verbose", &format!("pve-manager: {}", host.version));
     command(&mut out, "cat /etc/hosts", &format!("{} {}", host.address, host.node));
+
     let _ = writeln!(out, "==== overall system load info ====\n");
     command(&mut out, "head /proc/pressure/*", "");
+
     let _ = writeln!(out, "==== info about storage ====\n");
     command(&mut out, "cat /etc/pve/storage.cfg", &storage_cfg(world));
     command(&mut out, "pvesm status", &pvesm_status(world, at));
+
     let _ = writeln!(out, "==== info about virtual guests ====\n");
     command(&mut out, "qm list", &qm_list(world, at));
     command(&mut out, "output '/etc/pve/qemu-server/\\d+\\.conf' file(s)", "");
@@ -38,23 +42,29 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     for guest in guests_on(world, at, GuestKind::Ct) {
         command(&mut out, &format!("cat /etc/pve/lxc/{}.conf", guest.vmid), &config(guest));
     }
+
     let _ = writeln!(out, "==== info about network ====\n");
     command(&mut out, "ip -details -statistics address", &addresses(world, at));
-    let stanzas = host.bridges.iter().map(|name| format!("iface {name} inet manual\n"));
-    command(&mut out, "cat /etc/network/interfaces", &String::from_iter(stanzas));
+    let stanzas: String =
+        host.bridges.iter().map(|name| format!("iface {name} inet manual\n")).collect();
+    command(&mut out, "cat /etc/network/interfaces", &stanzas);
     if host.reports_ethtool() {
         command(&mut out, "ethtool eno1", &ethtool(host.wol));
     }
+
     let _ = writeln!(out, "==== info about firewall ====\n");
     command(&mut out, "cat /etc/pve/local/host.fw", "");
+
     let _ = writeln!(out, "==== info about cluster ====\n");
     cluster(&mut out, world, at);
+
     let _ = writeln!(out, "==== info about jobs ====\n");
     command(&mut out, "cat /etc/pve/jobs.cfg", "");
     if is_pve_9 {
         let _ = writeln!(out, "==== info about replication ====\n");
         command(&mut out, "cat /etc/pve/replication.cfg", "");
     }
+
     let _ = writeln!(out, "==== info about hardware ====\n");
     command(&mut out, "dmidecode -t bios", "");
     let _ = writeln!(out, "==== info about block devices ====\n");
@@ -86,6 +96,7 @@ fn qm_list(world: &World, at: &HostName) -> String {
     if guests.peek().is_none() {
         return String::new();
     }
+
     let row = |columns: [&str; 6]| {
         let [vmid, name, status, memory, disk, pid] = columns;
         format!("{vmid:>10} {name:<20} {status:<10} {memory:<10} {disk:>12} {pid:<10}\n")
@@ -112,6 +123,7 @@ fn pct_list(world: &World, at: &HostName) -> String {
     if guests.peek().is_none() {
         return String::new();
     }
+
     let row = |vmid: &str, status: &str, lock: &str, name: &str| {
         format!("{vmid:<10} {status:<10} {lock:<12} {name:<20}\n")
     };
@@ -138,8 +150,10 @@ fn storage_cfg(world: &World) -> String {
     let entry = |storage: &crate::world::Storage| {
         let file = &storage.file;
         let shared = if file.shared { "\tshared 1\n" } else { "" };
-        let host = world.server_address(file);
-        let server = host.map(|address| format!("\tserver {address}\n")).unwrap_or_default();
+        let server = world
+            .server_address(file)
+            .map(|address| format!("\tserver {address}\n"))
+            .unwrap_or_default();
         format!("{}: {}\n\tcontent {}\n{server}{shared}\n", file.kind, file.name, file.content)
     };
     world.storages.values().map(entry).collect()
@@ -168,6 +182,7 @@ fn addresses(world: &World, at: &HostName) -> String {
              group default\n    bridge forward_delay 0 hello_time 200 vlan_filtering {filtering}\n"
         )
     });
+
     format!(
         "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN group default\n    \
          link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00 promiscuity 0\n    \
@@ -209,6 +224,7 @@ fn cluster(out: &mut String, world: &World, at: &HostName) {
         command(out, "cat /etc/pve/corosync.conf 2>/dev/null", "");
         return command(out, "ha-manager status", "quorum OK");
     }
+
     let view = if world.standalone { None } else { world.view(at) };
     let Some(view) = view else {
         // Without a running corosync, pvecm prints only this error.
@@ -217,16 +233,19 @@ fn cluster(out: &mut String, world: &World, at: &HostName) {
         command(out, "pvecm status", error);
         return command(out, "cat /etc/pve/corosync.conf 2>/dev/null", &corosync_conf(world, at));
     };
+
     let local = |member: &Member| if member.host == *at { " (local)" } else { "" };
     let node = |member: &Member| world.hosts[&member.host].node.clone() + local(member);
     let address = |member: &Member| world.hosts[&member.host].address.clone() + local(member);
     let plain = |number: u32| format!("{number:>10}");
     let hexadecimal = |number: u32| format!("0x{number:08x}");
+
     let nodes = world
         .hardware
         .tool_text(at, "-l")
         .unwrap_or_else(|| format!("\n{}", membership(&view, plain, node)));
     command(out, "pvecm nodes", &nodes);
+
     let tool = world.hardware.tool_text(at, "-siH").unwrap_or_else(|| {
         quorum_information(world, at, &view)
             + &votequorum_information(&view)
@@ -235,6 +254,7 @@ fn cluster(out: &mut String, world: &World, at: &HostName) {
     let status = cluster_information(world, at) + tool.trim_start();
     command(out, "pvecm status", &status);
     command(out, "cat /etc/pve/corosync.conf 2>/dev/null", &corosync_conf(world, at));
+
     let quorum = if view.quorate {
         "quorum OK".into()
     } else {
@@ -290,6 +310,7 @@ fn membership(
     } else {
         "    Nodeid      Votes Name\n"
     };
+
     for member in &view.members {
         let id = number(member.number);
         let votes = member.votes;
@@ -300,6 +321,7 @@ fn membership(
             let _ = writeln!(out, "{id} {votes:>10} {name}");
         }
     }
+
     if let Some((cast, configured)) = view.device {
         let note = configured.map(|votes| format!(" (votes {votes})")).unwrap_or_default();
         let _ = writeln!(out, "{} {cast:>10} {:>10} Qdevice{note}", number(0), "");
@@ -311,6 +333,7 @@ fn corosync_conf(world: &World, at: &HostName) -> String {
     if let Some(text) = world.hardware.conf_text(at) {
         return text;
     }
+
     let mut out = "logging {\n  debug: off\n  to_syslog: yes\n}\n\nnodelist {\n".to_owned();
     for host in world.hosts() {
         let _ = write!(
@@ -320,6 +343,7 @@ fn corosync_conf(world: &World, at: &HostName) -> String {
             host.node, host.number, host.votes, host.address
         );
     }
+
     out += "}\n\nquorum {\n";
     if let Some(device) = &world.device {
         let algorithm = match device.algorithm {
@@ -344,6 +368,7 @@ fn corosync_conf(world: &World, at: &HostName) -> String {
     if world.wait_for_all {
         out += "  wait_for_all: 1\n";
     }
+
     let _ = write!(
         out,
         "}}\n\ntotem {{\n  cluster_name: {}\n  config_version: {}\n  \

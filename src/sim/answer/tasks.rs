@@ -107,6 +107,7 @@ fn tasks(context: &mut RequestContext) -> Answer {
     let since = context.number("since")?;
     let until = context.number("until")?;
     let errors_only = context.flag("errors")?;
+
     let world = &context.world;
     let node = world.hosts[&context.executing_host].node.clone();
     let sees_all = context.has_privilege(&format!("/nodes/{node}"), "Sys.Audit");
@@ -129,15 +130,17 @@ fn tasks(context: &mut RequestContext) -> Answer {
     };
     let found: Vec<&Task> = world.listed_tasks().rev().filter(matches).collect();
     let total = found.len();
-    let page = found
+
+    let data: Vec<_> = found
         .into_iter()
         .skip(usize::try_from(start).unwrap_or(usize::MAX))
-        .take(usize::try_from(limit.unwrap_or(TASK_LIMIT)).unwrap_or(usize::MAX));
-    let entry = |task| {
-        let entry = TaskEntry::new(&node, task);
-        TaskEntry { saved: if task.running() { entry.saved } else { None }, ..entry }
-    };
-    let data: Vec<TaskEntry<'_>> = page.map(entry).collect();
+        .take(usize::try_from(limit.unwrap_or(TASK_LIMIT)).unwrap_or(usize::MAX))
+        .map(|task| {
+            let entry = TaskEntry::new(&node, task);
+            TaskEntry { saved: if task.running() { entry.saved } else { None }, ..entry }
+        })
+        .collect();
+
     // PVE omits the total if the list is empty.
     Ok(ResponseData { total: (total > 0).then_some(total), ..ResponseData::new(&data) })
 }
@@ -148,6 +151,7 @@ fn find_task<'a>(context: &'a RequestContext, upid: &str) -> Result<Option<&'a T
     if upid.split(':').count() != 9 || !upid.starts_with("UPID:") {
         return Err(bad_parameter("upid", "unable to parse worker upid"));
     }
+
     let task = context.world.task(upid).filter(|task| task.host == context.executing_host);
     if task.is_some_and(|task| !is_own(context, &task.caller)) {
         let node = &context.world.hosts[&context.executing_host].node;
@@ -187,13 +191,19 @@ fn task_log(context: &mut RequestContext, upid: &str) -> Answer {
         let data = if context.is_pve_9() { json!([line]) } else { line };
         return Ok(ResponseData { total: Some(1), ..ResponseData::new(&data) });
     };
+
     let limit = match limit.unwrap_or(TASK_LIMIT) {
         0 => usize::MAX,
         limit => usize::try_from(limit).unwrap_or(usize::MAX),
     };
     let log: Vec<String> = task.log.iter().cloned().chain(task.progress(now)).collect();
-    let lines = log.iter().zip(1..).skip(usize::try_from(start).unwrap_or(usize::MAX));
-    let data: Value = lines.take(limit).map(|(line, n)| json!({ "n": n, "t": line })).collect();
+    let data: Value = log
+        .iter()
+        .zip(1..)
+        .skip(usize::try_from(start).unwrap_or(usize::MAX))
+        .take(limit)
+        .map(|(line, n)| json!({ "n": n, "t": line }))
+        .collect();
     Ok(ResponseData { total: Some(log.len()), ..ResponseData::new(&data) })
 }
 
@@ -203,6 +213,7 @@ fn stop_task(context: &mut RequestContext, upid: &str) -> Answer {
     let running = task.running();
     let is_pve_9 = context.is_pve_9();
     let is_callers = is_own(context, &task.caller);
+
     if !is_callers {
         let node = &context.world.hosts[&context.executing_host].node;
         context.require_privilege(&format!("/nodes/{node}"), "Sys.Modify")?;
@@ -210,6 +221,7 @@ fn stop_task(context: &mut RequestContext, upid: &str) -> Answer {
     if !running {
         return Ok(Value::Null.into());
     }
+
     let text = if is_pve_9 { "migration problems" } else { "unexpected status" };
     context.world.task_step(id, Step::Fail(text.into()));
     Ok(ResponseData { takes: Duration::from_secs(5), ..ResponseData::new(&Value::Null) })

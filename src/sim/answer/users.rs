@@ -13,12 +13,14 @@ pub(super) fn list(context: &RequestContext) -> Answer {
     if !context.has_privilege("/access/groups", "Sys.Audit") {
         return Ok(json!([]).into());
     }
+
     let mut users: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for token in context.world.tokens.values() {
         let Some((user, name)) = token.id.split_once('!') else { continue };
         let expire = context.world.expiry_of(token).map_or(0, |expiry| expiry.as_second());
         users.entry(user).or_default().push(json!({ "tokenid": name, "expire": expire }));
     }
+
     let is_full = context.params.get("full").is_some_and(|full| full == "1");
     let entry = |(user, tokens): (&str, Vec<Value>)| {
         let mut entry = json!({ "userid": user, "enable": 1, "expire": 0 });
@@ -27,5 +29,5 @@ pub(super) fn list(context: &RequestContext) -> Answer {
         }
         entry
     };
-    Ok(Value::from_iter(users.into_iter().map(entry)).into())
+    Ok(users.into_iter().map(entry).collect::<Value>().into())
 }

@@ -85,6 +85,7 @@ mod tests {
         {
             let mut world = world(version);
             let response = ask(&mut world, "s", "POST /nodes/a/qemu/100/migrate", &form);
+
             assert_eq!(response.status, status, "{version}: {response:?}");
             if status == 400 {
                 let text = body(&response)["errors"]["with-conntrack-state"].clone();
@@ -102,15 +103,19 @@ mod tests {
             ("9.2.11", true, true, true, true, "Authentication failed!"),
         ] {
             let mut world = world(version);
+
             let seen = body(&ask(&mut world, "s", "GET /nodes/a/qemu/100/migrate", &[]));
             assert_eq!(seen["data"].get("allowed_nodes").is_some(), allowed, "{version}: {seen}");
             assert_eq!(seen["data"].get("mapped-resources").is_some(), mapped, "{version}: {seen}");
+
             let seen = ask(&mut world, "s", "GET /nodes/a/lxc/200/migrate", &[]);
             assert_eq!(seen.status == 200, of_containers, "{version}: {seen:?}");
+
             let failed = ask(&mut world, "s", "GET /nodes/a/qemu/999/config", &[]);
             assert_eq!(body(&failed).get("message").is_some(), has_message, "{version}");
             assert!(failed.reason.contains("does not exist"), "{version}: {failed:?}");
             assert_eq!(ask(&mut world, "other", "GET /version", &[]).reason, refusal, "{version}");
+
             let seen = body(&ask(&mut world, "s", "GET /version", &[]));
             assert!(version.starts_with(seen["data"]["release"].as_str().unwrap()), "{seen}");
         }

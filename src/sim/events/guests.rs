@@ -26,6 +26,7 @@ impl World {
         self.manually(vmid, |guest| {
             guest.keep_pci_devices_until_stop();
             guest.config.extend(config.clone());
+
             // These keys have fields of their own.
             let name = guest.config.remove("name");
             let hostname = guest.config.remove("hostname");
@@ -124,6 +125,7 @@ impl World {
         if self.missing_dependency(guest).is_some() {
             return;
         }
+
         let host = guest.host.clone();
         self.log_event("another spot", format!("starts guest {vmid} on {host}"));
         // This request must not count as a repetition of one by the `spot` under test.
@@ -139,9 +141,11 @@ impl World {
         mode: BackupMode,
         lasting: Duration,
     ) {
-        let is_on_host =
-            |vmid: &Vmid| self.guests.get(vmid).is_some_and(|guest| guest.host == *host);
-        let on_host: Vec<Vmid> = guests.iter().copied().filter(is_on_host).collect();
+        let on_host: Vec<Vmid> = guests
+            .iter()
+            .copied()
+            .filter(|vmid| self.guests.get(vmid).is_some_and(|guest| guest.host == *host))
+            .collect();
         if self.hosts[host].phase.api_answers() && !on_host.is_empty() {
             let each = lasting / u32::try_from(on_host.len()).expect("few guests");
             self.back_up(host, on_host, mode, each);
@@ -162,6 +166,7 @@ impl World {
         let Some(guest) = self.guests.get(&vmid) else {
             return;
         };
+
         let from = guest.host.clone();
         let kind = guest.kind;
         let is_unlocked = guest.lock.is_none();
@@ -170,6 +175,7 @@ impl World {
         if !can_leave || !is_unlocked || guest.ha.is_some() || !self.can_take(vmid, to) {
             return;
         }
+
         self.log_event("owner", format!("migrates guest {vmid} to {to}"));
         let name = if kind == GuestKind::Ct { "vzmigrate" } else { "qmigrate" };
         // Any size above zero stands for `with-local-disks`.
@@ -184,6 +190,7 @@ impl World {
         else {
             return;
         };
+
         // If the host is off, only the config file is removed, without a task.
         if self.hosts[&host].phase.api_answers() {
             let name = if kind == GuestKind::Ct { "vzdestroy" } else { "qmdestroy" };
@@ -191,6 +198,7 @@ impl World {
                 self.begin_task(&host, name, Some(vmid), &Caller::root(), TaskAction::Nothing);
             self.end_task(task, "OK");
         }
+
         self.guests.remove(&vmid);
         self.log_event("owner", format!("deleted guest {vmid}"));
     }

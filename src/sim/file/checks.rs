@@ -54,6 +54,7 @@ impl WorldFile {
             if !nodes.insert(host.node.clone().unwrap_or_else(|| host.name.to_string())) {
                 return Err(format!("two hosts have the node name of `{}`", host.name));
             }
+
             if host.boot_seconds < LEAST_BOOT_SECONDS
                 || host.shutdown_seconds < LEAST_SHUTDOWN_SECONDS
             {
@@ -111,22 +112,26 @@ impl WorldFile {
             for host in guest.replicated_to.iter().chain(guest.ha_likes.keys()) {
                 self.require_host(host, &what)?;
             }
+
             if !vmids.insert(guest.vmid) {
                 return Err(format!("two guests have the number {}", guest.vmid));
             }
             if guest.vmid.0 < 100 {
                 return Err(format!("{what}: PVE's numbers begin at 100"));
             }
+
             let paused = matches!(guest.state, GuestState::Paused | GuestState::Hibernated);
             if guest.kind == GuestKind::Ct && paused {
                 return Err(format!("{what}: a container can be running or stopped"));
             }
+
             if let Some(fault) = guest.habits.iter().find_map(Habit::fault) {
                 return Err(format!("a habit of {what}: {fault}"));
             }
             if let Some(fault) = guest.spikes.as_ref().and_then(Spikes::fault) {
                 return Err(format!("the spikes of {what}: {fault}"));
             }
+
             for disk in guest.disks.iter().flatten() {
                 if !self.storages.iter().any(|storage| storage.name == disk.storage) {
                     return Err(format!(
@@ -141,8 +146,13 @@ impl WorldFile {
 
     fn check_needed_guests(&self) -> Result<(), String> {
         let servers = self.storages.iter().filter_map(|storage| storage.served_by_guest.as_ref());
-        let mut needed = self.guests.iter().flat_map(|guest| &guest.needs).chain(servers);
-        if let Some(guest) = needed.find(|guest| !self.has_guest(**guest)) {
+        let unknown = self
+            .guests
+            .iter()
+            .flat_map(|guest| &guest.needs)
+            .chain(servers)
+            .find(|guest| !self.has_guest(**guest));
+        if let Some(guest) = unknown {
             return Err(format!(
                 "`needs` or `served_by_guest` names {guest}, which is not a guest here"
             ));

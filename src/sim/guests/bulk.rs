@@ -24,6 +24,7 @@ impl World {
                 guest.lock = None;
             }
         }
+
         let mut wanted: Vec<&Guest> = self
             .guests
             .values()
@@ -31,6 +32,7 @@ impl World {
             .filter(|guest| guest.run == GuestRunState::Stopped && guest.ha.is_none())
             .collect();
         wanted.sort_by_key(|guest| guest.place_in_order());
+
         let pause = |guest: &Guest| match (guest.startup.up, guest.kind) {
             (Some(seconds), _) => Duration::from_secs(u64::from(seconds)),
             (None, GuestKind::Vm) => UP_DELAY,
@@ -38,6 +40,7 @@ impl World {
         };
         let plan: Vec<(Vmid, Duration)> =
             wanted.iter().map(|guest| (guest.vmid, ONE_START + pause(guest))).collect();
+
         let task = self.begin_task(host, "startall", None, &Caller::root(), TaskAction::Nothing);
         let mut at = Duration::from_millis(100);
         for (vmid, takes) in plan {
@@ -58,8 +61,10 @@ impl World {
     }
 
     pub(crate) fn runs_ha_guests(&self, host: &HostName) -> bool {
-        let mut on_host = self.guests.values().filter(|guest| guest.host == *host);
-        on_host.any(|guest| guest.is_ha_managed() && guest.run != GuestRunState::Stopped)
+        self.guests
+            .values()
+            .filter(|guest| guest.host == *host)
+            .any(|guest| guest.is_ha_managed() && guest.run != GuestRunState::Stopped)
     }
 
     /// Shuts the selected guests down in reverse order and stops those that exceed their timeout.
@@ -78,11 +83,13 @@ impl World {
             .cloned()
             .collect();
         running.sort_by_key(|guest| std::cmp::Reverse(guest.place_in_order()));
+
         let mut longest = Duration::from_millis(300);
         for guest in running {
             if guest.lock.as_deref() == Some("backup") {
                 self.unlock(guest.vmid, "backup");
             }
+
             let patience = guest.startup.down.unwrap_or(patience_seconds);
             let timeout = Duration::from_secs(u64::from(patience));
             let kind = match guest.kind {
@@ -96,6 +103,7 @@ impl World {
                 self.count_lost(host, guest.vmid, "stopped hard by the shutdown of");
                 timeout
             };
+
             let action = TaskAction::ShutDown { force: true, timeout };
             self.begin_task(host, kind, Some(guest.vmid), &Caller::root(), action);
             self.guests.get_mut(&guest.vmid).expect("just listed").went_with_host = true;

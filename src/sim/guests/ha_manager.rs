@@ -55,6 +55,7 @@ impl World {
             return;
         };
         let requested = ha.next.take();
+
         if self.ha_disarmed {
             return self.flapping.new_reason();
         }
@@ -64,6 +65,7 @@ impl World {
         if !self.quorate(&host) {
             return self.flapping.new_reason();
         }
+
         let root = Caller::root();
         let set_state = |world: &mut World, state: &str| {
             if let Some(ha) = world.guests.get_mut(&vmid).and_then(|guest| guest.ha.as_mut()) {
@@ -116,6 +118,7 @@ impl World {
         {
             return;
         }
+
         let avoids = guest.ha_avoids;
         let rank = |host: &HostName| match guest.ha_likes.get(host) {
             Some(_) if avoids => 0,
@@ -123,8 +126,14 @@ impl World {
             None => u32::from(avoids),
         };
         let allowed = |host: &HostName| !guest.ha_strict || rank(host) > 0;
-        let candidates = self.hosts.keys().filter(|host| self.ha_sees(host) && allowed(host));
-        let Some(best) = candidates.max_by_key(|host| rank(host)).cloned() else { return };
+        let best = self
+            .hosts
+            .keys()
+            .filter(|host| self.ha_sees(host) && allowed(host))
+            .max_by_key(|host| rank(host))
+            .cloned();
+        let Some(best) = best else { return };
+
         let must_leave = !allowed(&guest.host);
         let fails_back = !guest.ha_stays && rank(&best) > rank(&guest.host);
         if must_leave || fails_back {
@@ -134,10 +143,12 @@ impl World {
 
     /// A guest, and the guests that the HA manager migrates with it.
     fn kept_together(&self, vmid: Vmid) -> Vec<Vmid> {
-        let partners = self.guests[&vmid].ha_with.iter().copied();
-        let managed =
-            |partner: &Vmid| self.guests.get(partner).is_some_and(|guest| guest.ha.is_some());
-        [vmid].into_iter().chain(partners.filter(managed)).collect()
+        let partners = self.guests[&vmid]
+            .ha_with
+            .iter()
+            .copied()
+            .filter(|partner| self.guests.get(partner).is_some_and(|guest| guest.ha.is_some()));
+        [vmid].into_iter().chain(partners).collect()
     }
 
     fn ha_migrate(&mut self, vmid: Vmid, to: &HostName) {
@@ -147,10 +158,12 @@ impl World {
         let from = guest.host.clone();
         let is_container = guest.kind == GuestKind::Ct;
         let restart = is_container && guest.run != GuestRunState::Stopped;
+
         if let Some(ha) = &mut guest.ha {
             ha.state = "migrate".into();
         }
         self.note_ha_agent_work(vmid);
+
         // The HA manager always migrates with `with-local-disks`.
         let local_bytes = self.bytes_to_copy(&self.guests[&vmid], to);
         let kind = if is_container { "vzmigrate" } else { "qmigrate" };
@@ -174,6 +187,7 @@ impl World {
         if !self.guests[&vmid].ha_wants(&from) {
             return;
         }
+
         self.guests.get_mut(&vmid).expect("just seen").host = to.clone();
         self.log_event("ha", format!("recovers guest {vmid} from {from} on {to}"));
         self.start_guest_as(&to, vmid, &Caller::root());

@@ -20,12 +20,14 @@ impl Certificates {
     /// Issues one certificate for each pair of a host and its node name.
     pub fn issue(hosts: &[(HostName, String)]) -> Result<Certificates, String> {
         let describe = |error: rcgen::Error| format!("cannot make certificates: {error}");
+
         let ca_key = rcgen::KeyPair::generate().map_err(describe)?;
         let mut ca = rcgen::CertificateParams::new(Vec::new()).map_err(describe)?;
         ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
         ca.distinguished_name.push(rcgen::DnType::CommonName, "Simulated Cluster CA");
         let ca_pem = ca.self_signed(&ca_key).map_err(describe)?.pem();
         let issuer = rcgen::Issuer::new(ca, ca_key);
+
         let mut certificates =
             Certificates { ca_pem, fingerprints: BTreeMap::new(), keys: BTreeMap::new() };
         for (name, node) in hosts {
@@ -34,6 +36,7 @@ impl Certificates {
             params.distinguished_name.push(rcgen::DnType::CommonName, node.as_str());
             let key = rcgen::KeyPair::generate().map_err(describe)?;
             let certificate = params.signed_by(&key, &issuer).map_err(describe)?;
+
             let der = certificate.der().clone();
             certificates.fingerprints.insert(name.clone(), fingerprint(&der));
             certificates.keys.insert(name.clone(), (der, key.serialize_der()));

@@ -42,6 +42,7 @@ impl<C: SimClock> DevicePort<C> {
         let Ok(Ok(stream)) = tokio::time::timeout(IDLE, self.tls.accept(stream)).await else {
             return;
         };
+
         let service = service_fn(|request| self.clone().answer(request));
         let mut http = http1::Builder::new();
         http.timer(TokioTimer::new()).header_read_timeout(IDLE);
@@ -63,8 +64,12 @@ impl<C: SimClock> DevicePort<C> {
             referer: head.headers.get(REFERER).and_then(|value| value.to_str().ok()),
             body: &String::from_utf8_lossy(&body),
         };
-        let reply = self.shared.with_world(|world| world.answer_device(&self.name, &request));
-        let reply = reply.ok_or(Silenced)?;
+
+        let reply = self
+            .shared
+            .with_world(|world| world.answer_device(&self.name, &request))
+            .ok_or(Silenced)?;
+
         let mut response = Response::new(Full::new(Bytes::from(reply.body.to_string())));
         *response.status_mut() = StatusCode::from_u16(reply.status).map_err(|_| Silenced)?;
         if let Some(target) = reply.location() {

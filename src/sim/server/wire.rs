@@ -27,16 +27,25 @@ pub(super) async fn read(request: Request<Incoming>) -> Result<ApiRequest, HttpR
     if !may_have_body && !body.is_end_stream() {
         return Err(HttpRefusal(501, format!("Unexpected content for method '{method}'")));
     }
+
     let Some(path) = head.uri.path().strip_prefix(ROOT).filter(|rest| rest.starts_with('/')) else {
         return Err(HttpRefusal(501, format!("no such file '{}'", head.uri.path())));
     };
     let path = unescaped(path, false);
     let query = pairs(head.uri.query().unwrap_or_default());
-    let whole = Limited::new(body, BODY_AT_MOST).collect().await;
-    let body = whole.map_err(|_| HttpRefusal(501, "for data too large".into()))?.to_bytes();
+
+    let body = Limited::new(body, BODY_AT_MOST)
+        .collect()
+        .await
+        .map_err(|_| HttpRefusal(501, "for data too large".into()))?
+        .to_bytes();
     let form = form(&head.headers, &body)?;
-    let text = |value: &HeaderValue| value.to_str().ok().map(str::to_owned);
-    let authorization = head.headers.get(hyper::header::AUTHORIZATION).and_then(text);
+
+    let authorization = head
+        .headers
+        .get(hyper::header::AUTHORIZATION)
+        .and_then(|value| value.to_str().ok())
+        .map(str::to_owned);
     Ok(ApiRequest { method, path, query, form, authorization })
 }
 
@@ -108,6 +117,7 @@ fn with_reason(
     if let Ok(reason) = ReasonPhrase::try_from(reason.as_bytes()) {
         response.extensions_mut().insert(reason);
     }
+
     let connection = if closes { "close" } else { "Keep-Alive" };
     response.headers_mut().insert(CONNECTION, HeaderValue::from_static(connection));
     if let Some(kind) = content_type {

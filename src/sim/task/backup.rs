@@ -17,6 +17,7 @@ impl World {
         else {
             return;
         };
+
         let mut left = left.into_iter();
         if let Some(finished) = self.tasks.get_mut(&id).and_then(|task| task.guest.take()) {
             self.unlock(finished, "backup");
@@ -25,10 +26,11 @@ impl World {
             let has_failed = self.tasks[&id].has_backup_errors;
             return self.end_task(id, if has_failed { "job errors" } else { EXIT_OK });
         };
+
         let now = self.now;
         let takes = self.may_back_up(next).and_then(|()| {
-            let takes = self.interrupt_for_backup(id, next, mode, each);
-            takes.ok_or_else(|| "it cannot be stopped".to_owned())
+            self.interrupt_for_backup(id, next, mode, each)
+                .ok_or_else(|| "it cannot be stopped".to_owned())
         });
         if let Some(guest) = self.guests.get_mut(&next).filter(|guest| guest.lock.is_none()) {
             guest.lock = Some("backup".into());
@@ -39,10 +41,12 @@ impl World {
                 guest.since = now;
             }
         }
+
         self.add_to_task_log(id, format!("INFO: Starting Backup of VM {next}"));
         if let Err(why) = &takes {
             self.add_to_task_log(id, format!("ERROR: Backup of VM {next} failed - {why}"));
         }
+
         let task = self.tasks.get_mut(&id).expect("it runs");
         task.guest = Some(next);
         task.backed_up.push(next);
@@ -75,6 +79,7 @@ impl World {
             task.subject = only_guest.to_string();
         }
         task.action = TaskAction::Backup { mode, each, left: guests };
+
         self.log_event(host.as_str(), "a backup began");
         self.queue_task_step(id, SHORT, Step::Next);
     }

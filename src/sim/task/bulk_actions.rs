@@ -57,6 +57,7 @@ impl World {
         if !self.hosts[host].phase.api_answers() || !self.quorate(host) {
             return;
         }
+
         let is_migration = matches!(action, BulkAction::Migrate(_));
         let is_selected = |guest: &&Guest| {
             let is_named = if guests.is_empty() {
@@ -66,7 +67,8 @@ impl World {
             };
             is_named && !guest.template && (*datacenter || guest.host == *host)
         };
-        let mut selected = Vec::from_iter(self.guests.values().filter(is_selected));
+        let mut selected: Vec<_> = self.guests.values().filter(is_selected).collect();
+
         // A migration goes by VMID alone.
         if !is_migration {
             selected.sort_by_key(|guest| guest.place_in_order());
@@ -75,6 +77,7 @@ impl World {
             selected.reverse();
         }
         let left = selected.iter().map(|guest| guest.vmid).collect();
+
         // A Bulk Suspend warns of each container, which it skips.
         let containers = selected.iter().filter(|guest| guest.kind == GuestKind::Ct).count();
         let exit_status = if action == BulkAction::Suspend && containers > 0 {
@@ -82,6 +85,7 @@ impl World {
         } else {
             EXIT_OK.to_owned()
         };
+
         let kind = action.task_kind(*datacenter);
         self.log_event("owner", format!("runs the bulk action {kind} on {host}"));
         let task = self.begin_task(host, kind, None, &Caller::root(), TaskAction::Nothing);
@@ -101,6 +105,7 @@ impl World {
             self.flapping.new_reason();
             self.apply_bulk_action(&progress.action, progress.datacenter, vmid);
         }
+
         self.queue_task_step(task, WORKER_POLLED_EVERY, Step::Bulk(progress));
     }
 
@@ -110,6 +115,7 @@ impl World {
         if !self.hosts[&guest.host].phase.api_answers() {
             return;
         }
+
         let runs = guest.run != GuestRunState::Stopped;
         let is_vm = guest.kind == GuestKind::Vm;
         let root = Caller::root();
@@ -160,6 +166,7 @@ impl World {
         let task =
             self.begin_task(&guest.host, kind, Some(vmid), &Caller::root(), TaskAction::Nothing);
         self.queue_task_step(task, HA_REQUEST_TAKES, Step::Done);
+
         let ha = self.guests.get_mut(&vmid).and_then(|guest| guest.ha.as_mut());
         if let Some((ha, state)) = ha.zip(state) {
             ha.requested = state.into();

@@ -20,6 +20,7 @@ impl World {
             let error = format!("{} {vmid} already running", guest.kind_in_capitals());
             return self.queue_task_step(id, SHORT, Step::Fail(error));
         }
+
         if let Some(error) = self.start_error(guest) {
             if guest.kind == GuestKind::Vm {
                 return self.queue_task_step(id, SHORT, Step::Fail(error));
@@ -28,6 +29,7 @@ impl World {
             self.guest_mut(vmid).seems_to_run_until = Some(cleaned_up_at);
             return self.queue_task_step(id, LXC_GIVES_UP, Step::Fail(error));
         }
+
         match self.start_obstacle(guest) {
             Some(error) => self.queue_task_step(id, SHORT, Step::Fail(error)),
             None => self.queue_task_step(id, STARTS, Step::Done),
@@ -44,9 +46,11 @@ impl World {
                 return Some(format!("storage '{}' is not online", disk.storage));
             }
         }
+
         if let Some(error) = self.device_in_use(guest.vmid) {
             return Some(error);
         }
+
         // A lock does not keep a guest from resuming.
         let resumes = guest.hibernated || guest.run != GuestRunState::Stopped;
         if resumes { None } else { guest.lock_error() }
@@ -63,6 +67,7 @@ impl World {
         if was_hibernated {
             guest.lock = None;
         }
+
         let who = guest.log_name();
         let what = if was_hibernated { "resumed from disk on" } else { "started on" };
         self.log_event(who, format!("{what} {host}"));
@@ -87,6 +92,7 @@ impl World {
             self.add_to_task_log(id, "VM still running - terminating now with SIGTERM");
             return self.queue_task_step(id, timeout + SHORT, Step::Done);
         }
+
         let text = match guest.kind {
             GuestKind::Vm => "VM quit/powerdown failed - got timeout".to_owned(),
             GuestKind::Ct => {
@@ -109,6 +115,7 @@ impl World {
         let vmid = task.guest;
         let host = task.host.clone();
         let requested_at = task.started;
+
         // A guest that was restarted since then has not received the request.
         if let Some(guest) = vmid.and_then(|vmid| self.guests.get_mut(&vmid))
             && guest.host == host
@@ -138,6 +145,7 @@ impl World {
         guest.run = GuestRunState::Stopped;
         guest.hibernated = true;
         guest.lock = Some("suspended".into());
+
         let who = guest.log_name();
         self.tally.hibernations += 1;
         self.log_event(who, format!("hibernated on {host}"));

@@ -57,9 +57,11 @@ impl Task {
         if !self.running() {
             return None;
         }
+
         let MigrationCopy { since, bytes, bytes_per_second } = self.copies?;
         let millis = u64::try_from(now.duration_since(since).as_millis()).ok()?;
         let transferred = (bytes_per_second * millis / 1_000).min(bytes);
+
         let transferred = binary_size(transferred);
         let bytes = binary_size(bytes);
         let speed = binary_size(bytes_per_second);
@@ -85,6 +87,7 @@ impl World {
         let TaskAction::Migrate { to, local_bytes, restart, patience, .. } = action else { return };
         let node = self.hosts[&to].node.clone();
         let address = self.hosts[&to].address.clone();
+
         if !self.hosts[&to].phase.in_cluster() {
             self.add_to_task_log_with_time(
                 id,
@@ -101,9 +104,11 @@ impl World {
                 Step::Fail("migration aborted".into()),
             );
         }
+
         let kind = self.guests[&vmid].kind_in_capitals();
         let line = format!("starting migration of {kind} {vmid} to node '{node}' ({address})");
         self.add_to_task_log_with_time(id, &line);
+
         let guest = &self.guests[&vmid];
         if let Some(obstacle) = self.migration_obstacle(guest, &to, local_bytes) {
             self.add_to_task_log_with_time(id, &format!("ERROR: {}", obstacle.error));
@@ -146,6 +151,7 @@ impl World {
         if guest.kind == GuestKind::Ct {
             return None;
         }
+
         let volume_problem = |error: &str| Obstacle {
             error: format!("Problem found while scanning volumes - {error}"),
             found_after: LOCK_DELAY,
@@ -157,6 +163,7 @@ impl World {
                 return Some(volume_problem(&error));
             }
         }
+
         if guest.run == GuestRunState::Stopped {
             return None;
         }
@@ -164,6 +171,7 @@ impl World {
             let error = format!("online migrate failure - {error}");
             return Some(Obstacle { error, found_after: OTHER_SIDE_STARTS });
         }
+
         let has_local_disks = guest.disks.iter().any(|disk| !self.is_shared(&disk.storage))
             || self.has_local_efi_disk(guest);
         if has_local_disks && local_bytes == 0 {
@@ -178,6 +186,7 @@ impl World {
         let container = &self.guests[&vmid];
         let shutdown_takes = Duration::from_secs(u64::from(container.shutdown_seconds));
         let responds = container.responds_to_shutdown();
+
         if container.ha.is_some() {
             if responds && shutdown_takes <= HA_PATIENCE {
                 return self.queue_task_step(id, shutdown_takes, Step::Lock);
@@ -185,6 +194,7 @@ impl World {
             self.count_bad_luck(format!("the HA manager stops container {vmid} hard"));
             return self.queue_task_step(id, HA_PATIENCE, Step::Lock);
         }
+
         // After `lxc-stop` gives up, PVE waits as long again and five seconds more.
         let timeout = patience * 2 + Duration::from_secs(5);
         if responds && shutdown_takes <= timeout {
@@ -202,24 +212,28 @@ impl World {
         let Some(vmid) = task.guest else { return };
         let TaskAction::Migrate { to, .. } = task.action.clone() else { return };
         let from = task.host.clone();
+
         // A host that is shutting down accepts no guests, because its daemons stop first.
         let target = &self.hosts[&to];
         let reachable = target.phase.in_cluster() && target.shutdown_request.is_none();
         if !reachable || !self.quorate(&from) {
             return self.abort_task(id, "migration aborted");
         }
+
         if let Some(guest) = self.guests.get_mut(&vmid) {
             // PVE reverses the direction of the replication.
             if guest.replicated_to.remove(&to) {
                 guest.replicated_to.insert(from.clone());
             }
             guest.host = to.clone();
+
             let live = guest.run != GuestRunState::Stopped && !guest.to_start_again;
             let cpu_type = guest.config.get("cpu").map(String::as_str).unwrap_or_default();
             let uses_host_cpu = matches!(cpu_type.split(',').next(), Some("host" | "max"));
             if live && uses_host_cpu && self.hosts[&from].processor != self.hosts[&to].processor {
                 self.crash_on_other_processor(id, vmid);
             }
+
             let guest = self.guests.get_mut(&vmid).expect("it has just moved");
             let settles = if guest.run == GuestRunState::Stopped && !guest.to_start_again {
                 SHORT
@@ -250,6 +264,7 @@ impl World {
         let pauses = is_migration && task.failure == Some(InjectedFailure::Pauses);
         let mut arrival =
             Arrival { dies, pauses, is_started_by_ha: false, restart_fails: false, error: None };
+
         let guest = task.guest.and_then(|vmid| self.guests.get(&vmid));
         if let Some(container) = guest.filter(|guest| guest.to_start_again) {
             if container.ha.is_some() {
@@ -260,6 +275,7 @@ impl World {
                 arrival.restart_fails = is_host_gone || dies || arrival.error.is_some();
             }
         }
+
         if dies || pauses {
             arrival.error.get_or_insert_with(|| "tunnel replied 'ERR: resume failed'".into());
         }
@@ -278,6 +294,7 @@ impl World {
 
         self.release_after_migration(vmid, &from, &to);
         self.continue_on_target(vmid, arrival);
+
         let guest = self.guest_mut(vmid);
         let died = arrival.dies && guest.run != GuestRunState::Stopped;
         let paused = arrival.pauses && !restart && guest.run == GuestRunState::Running;
@@ -288,6 +305,7 @@ impl World {
             guest.run = GuestRunState::Stopped;
             guest.died = true;
         }
+
         let who = guest.log_name();
         if over_api && was_running && guest.run == GuestRunState::Stopped {
             self.watch_stranded(vmid, started);
@@ -309,6 +327,7 @@ impl World {
             self.tally.bad_luck += 1;
             self.log_event(who, "died as it arrived");
         }
+
         if arrival.is_started_by_ha {
             self.ha_set_requested(vmid, HaRequested::Start);
         }
