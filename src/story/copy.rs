@@ -44,9 +44,12 @@ pub struct Original<'a> {
 
 /// What a copy needs beyond the first observation. Hosts that are off answer none of it.
 pub fn questions(seen: &Observation) -> Vec<Question> {
-    let readable =
-        seen.guests.iter().filter(|(_, guest)| !guest.template && seen.is_member(&guest.host));
-    let guests = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid));
+    let guests = seen
+        .guests
+        .iter()
+        .filter(|(_, guest)| !guest.template && seen.is_member(&guest.host))
+        .take(GUESTS_AT_MOST)
+        .map(|(vmid, _)| Question::Guest(*vmid));
     let ha = seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus);
     seen.members().into_iter().map(Question::Readiness).chain(guests).chain(ha).collect()
 }
@@ -54,16 +57,22 @@ pub fn questions(seen: &Observation) -> Vec<Question> {
 /// The copy, in the format of a world file.
 pub fn world(original: &Original<'_>, names: &mut Names<'_>) -> Value {
     let Original { seen, ledger, policy, .. } = *original;
-    let listed_hosts = seen.hosts.iter().filter(|(_, observed)| observed.listed);
-    let hosts: Vec<Value> =
-        listed_hosts.map(|(name, observed)| host(original, name, observed, names)).collect();
+    let hosts: Vec<Value> = seen
+        .hosts
+        .iter()
+        .filter(|(_, observed)| observed.listed)
+        .map(|(name, observed)| host(original, name, observed, names))
+        .collect();
     let storages = storages(original, names);
-    let guests = seen.guests.iter().filter(|(_, observed)| is_listed(seen, &observed.host));
-    let guests: Vec<Value> = guests
+    let guests: Vec<Value> = seen
+        .guests
+        .iter()
+        .filter(|(_, observed)| is_listed(seen, &observed.host))
         .map(|(vmid, observed)| guests::guest(seen, ledger, *vmid, observed, names))
         .collect();
-    let jobs = original.backups.iter();
-    let backups: Vec<Value> = jobs.map(|job| backup(original, job, names)).collect();
+    let backups: Vec<Value> =
+        original.backups.iter().map(|job| backup(original, job, names)).collect();
+
     let mut world = json!({
         "start": original.at,
         "hosts": hosts,
@@ -71,6 +80,7 @@ pub fn world(original: &Original<'_>, names: &mut Names<'_>) -> Value {
         "guests": guests,
         "backups": backups,
     });
+
     if let Some(policy) = policy {
         add_machines_and_ways(&mut world, original, policy, names);
     }
@@ -114,6 +124,7 @@ fn host(
     if let Some(version) = original.versions.get(name).filter(|text| is_version(text)) {
         host["version"] = version.as_str().into();
     }
+
     // The host's boot and shutdown take as long as the longest measured ones.
     let record = ledger.host(name);
     if let Some(seconds) = record.boot_seconds().and_then(|seconds| u32::try_from(seconds).ok()) {
@@ -123,6 +134,7 @@ fn host(
     if let Some(seconds) = slowest {
         host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
     }
+
     if let Some(mac) = settings.and_then(|settings| settings.macs.first()) {
         host["mac"] = names(NameKind::Mac, &mac.to_string()).into();
     }
@@ -132,11 +144,13 @@ fn host(
     if let Some(cpu) = observed.cpu {
         host["cores"] = cpu.cores.max(1).into();
     }
+
     let reported =
         seen.readiness(name, None).and_then(|(_, readiness)| readiness.processor.as_ref());
     if let Some(model) = reported.or(record.processor.as_ref()) {
         host["processor"] = processor(model, names);
     }
+
     let defaults = seen
         .backup_defaults()
         .find(|(other, _)| other == name)
@@ -147,6 +161,7 @@ fn host(
     if defaults.has_script {
         host["vzdump"]["script"] = "/usr/local/bin/hook".into();
     }
+
     add_equipment(&mut host, original, name, names);
     add_pci_mappings(&mut host, original, name, names);
     host
@@ -170,6 +185,7 @@ fn storages(original: &Original<'_>, names: &mut Names<'_>) -> Vec<Value> {
             }
             entry
         });
+
         if let Some(hosts) = entry["hosts"].as_array_mut() {
             hosts.push(host.into());
         }
@@ -189,13 +205,19 @@ fn add_equipment(
     let read_now = seen.equipment.get(name).map(|read| read.equipment.clone()).unwrap_or_default();
     let mut equipment = ledger.host(name).equipment.updated_by(&read_now);
     if equipment.bridges.is_empty() {
-        let facts = seen.guests.keys().filter_map(|vmid| seen.guest_facts(*vmid));
-        equipment.bridges.extend(facts.flat_map(|facts| facts.bridges.iter().cloned()));
+        let used = seen
+            .guests
+            .keys()
+            .filter_map(|vmid| seen.guest_facts(*vmid))
+            .flat_map(|facts| facts.bridges.iter().cloned());
+        equipment.bridges.extend(used);
     }
+
     let bridges = further_bridges(&equipment.bridges, names);
     if !bridges.is_empty() {
         host["bridges"] = bridges.into();
     }
+
     let architecture = equipment.architecture();
     if architecture != USUAL_ARCHITECTURE && is_technical(architecture) {
         host["architecture"] = architecture.into();
@@ -245,6 +267,7 @@ fn add_machines_and_ways(
             None => world["machines"] = json!([machine]),
         }
     }
+
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| seen.knows(host)) {
         let list = if seen.is_machine(host) { "machines" } else { "hosts" };
         let host = names(NameKind::Host, host.as_str());
@@ -254,6 +277,7 @@ fn add_machines_and_ways(
                 Some(PowerDeviceKind::Plug | PowerDeviceKind::Meter) => ("plug", "plug"),
                 None => continue,
             };
+
             world["ways"][names(NameKind::Way, name)] = json!({ way_kind: host });
             for entry in world[list].as_array_mut().into_iter().flatten() {
                 if entry["name"] == host {
@@ -276,6 +300,7 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
         Some(next) => entry["next-run"] = next.as_second().into(),
         None => {}
     }
+
     if let Some(storage) = &job.storage {
         entry["storage"] = names(NameKind::Storage, storage).into();
     }
@@ -290,12 +315,14 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
     if job.has_script {
         entry["script"] = "/usr/local/bin/hook".into();
     }
+
     if let Some(host) = &job.node {
         let node =
             original.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str());
         let kind = if node == host.as_str() { NameKind::Host } else { NameKind::Node };
         entry["node"] = names(kind, node).into();
     }
+
     let list = |guests: &BTreeSet<Vmid>| {
         let guests: Vec<String> = guests.iter().map(ToString::to_string).collect();
         guests.join(",")
@@ -315,20 +342,24 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
 fn server_of<'a>(policy: &'a Policy, seen: &Observation, storage: &str) -> Option<&'a HostName> {
     let is_this_storage =
         |served: &Serves| matches!(served, Serves::Storage { name, .. } if name == storage);
-    let mut servers =
-        policy.hosts().iter().filter(|(_, settings)| settings.serves.iter().any(is_this_storage));
-    servers.find(|(host, _)| seen.knows(host)).map(|(host, _)| host)
+    policy
+        .hosts()
+        .iter()
+        .find(|(host, settings)| settings.serves.iter().any(is_this_storage) && seen.knows(host))
+        .map(|(host, _)| host)
 }
 
 fn processor(model: &CpuModel, names: &mut Names<'_>) -> Value {
-    let flags = model.flags.iter().map(String::as_str).filter(|flag| is_technical(flag));
+    let flags: Vec<_> =
+        model.flags.iter().map(String::as_str).filter(|flag| is_technical(flag)).collect();
     let (maker, vendor) = match model.maker() {
         Some(CpuVendor::Intel) => ("Intel", "GenuineIntel"),
         Some(CpuVendor::Amd) => ("AMD", "AuthenticAMD"),
         None => ("Other", "Other"),
     };
+
     // PVE 8 shows the maker only in the name of the model.
     let name = names(NameKind::Processor, &model.model);
     let name = if name.contains(maker) { name } else { format!("{maker} {name}") };
-    json!({ "model": name, "vendor": vendor, "flags": Vec::from_iter(flags).join(" ") })
+    json!({ "model": name, "vendor": vendor, "flags": flags.join(" ") })
 }

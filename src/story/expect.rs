@@ -169,18 +169,20 @@ impl Expectation {
     }
 
     /// As one line of text.
-    pub fn shown(&self, times: &StoryCalendar) -> String {
+    pub fn shown(&self, calendar: &StoryCalendar) -> String {
         let when = if self.from == self.until {
-            times.shown(self.from)
+            calendar.shown(self.from)
         } else {
-            format!("{} to {}", times.shown(self.from), times.shown(self.until))
+            format!("{} to {}", calendar.shown(self.from), calendar.shown(self.until))
         };
+
         let mut parts: Vec<String> = self.states.iter().map(ExpectedState::to_string).collect();
         if self.or_told {
             parts.push("or told".to_owned());
         }
         parts.extend(self.told.iter().map(|subject| format!("told of {subject}")));
         parts.extend(self.hooks.iter().map(|hooks| format!("the hooks [{}]", hooks.join(", "))));
+
         let of: Vec<String> = self.of.iter().map(Subject::to_string).collect();
         let of = if of.is_empty() { String::new() } else { format!(" of {}", of.join(", ")) };
         parts.extend(self.shown_codes.iter().map(|code| format!("the status shows {code}{of}")));
@@ -192,8 +194,9 @@ impl Expectation {
         parts.extend(
             self.not_over.iter().map(|subject| format!("no warning about {subject} is over")),
         );
-        let counts = self.at_most.iter();
-        parts.extend(counts.map(|(count, most)| format!("at most {most} {count}{of}")));
+        parts
+            .extend(self.at_most.iter().map(|(count, most)| format!("at most {most} {count}{of}")));
+
         format!("{when}: {}", parts.join(", "))
     }
 }

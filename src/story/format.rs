@@ -93,6 +93,7 @@ impl Story {
         let mut reader = Reader::new(&file.name, &file.text);
         let tree = yaml::tree_with_aliases(reader.text());
         reader.broken(tree.broken);
+
         let story = match &tree.root {
             Some(root) if reader.faults.is_empty() => {
                 let at = Located { node: root, path: String::new(), key: 0..0 };
@@ -105,11 +106,16 @@ impl Story {
                 None
             }
         };
+
         let refused = reader.faults.iter().any(|fault| fault.severity == Severity::Error);
-        let name = file.name.rsplit('/').next().unwrap_or_default();
-        let head = file.text.lines().take_while(|line| line.starts_with('#'));
-        let head = head.map(|line| line.trim_start_matches(['#', ' ']).to_owned()).collect();
-        let name = name.trim_end_matches(".yaml").to_owned();
+        let name =
+            file.name.rsplit('/').next().unwrap_or_default().trim_end_matches(".yaml").to_owned();
+        let head = file
+            .text
+            .lines()
+            .take_while(|line| line.starts_with('#'))
+            .map(|line| line.trim_start_matches(['#', ' ']).to_owned())
+            .collect();
         let story = if refused { None } else { story.map(|story| Story { name, head, ..story }) };
         ParsedStory { story, faults: reader.faults }
     }
@@ -122,10 +128,11 @@ impl Story {
         {
             door.own_address = door.own_address.is_none().then(|| OwnAddress {
                 address: Some([198, 51, 100, number].into()),
-                ports: Vec::from_iter(PortRange::parse("80")),
+                ports: PortRange::parse("80").into_iter().collect(),
                 ..OwnAddress::default()
             });
         }
+
         for (_, event) in &mut self.events {
             if let ScenarioEvent::Call(door, caller) | ScenarioEvent::Mount(door, caller) = event {
                 *caller = self.doors[door].caller(caller.client);
@@ -142,6 +149,7 @@ impl Story {
     pub fn home(&self) -> Scenario {
         let mut world = World::read(&self.world.to_string()).expect("it was read before");
         world.add_script(self.script.clone());
+
         let initial_entries = |policy: &Policy| {
             let mut entries = match &self.bundled {
                 Some(bundled) => (bundled.initial_entries)(policy, self.times.begins),
@@ -150,6 +158,7 @@ impl Story {
             entries.extend(guest_nics(&world, policy));
             entries
         };
+
         Scenario {
             name: self.name.clone(),
             initial_entries: match &self.policy {
@@ -205,8 +214,13 @@ impl StoryDraft {
         let fields = reader.fields(at, &known)?;
         let bundled = self.home(reader, &fields, bundles)?;
         let policy = self.first_policy(reader, &fields, bundled.as_ref())?;
-        let zone = self.policy.get("timezone").and_then(Value::as_str).and_then(zones::zone);
-        let zone = zone.unwrap_or(TimeZone::UTC);
+
+        let zone = self
+            .policy
+            .get("timezone")
+            .and_then(Value::as_str)
+            .and_then(zones::zone)
+            .unwrap_or(TimeZone::UTC);
         let begins = fields.need(reader, "begins", times::FORM)?;
         let written = bundled.as_ref().map(|bundled| bundled.at);
         let times =
@@ -216,9 +230,11 @@ impl StoryDraft {
         if lasts.is_zero() {
             reader.error(&ends.place(), "the story ends as it begins", "write a later moment");
         }
+
         self.world["start"] = times.begins.to_string().into();
         self.world["timezone"] = times.zone.iana_name().into();
         self.check_world(reader, &fields)?;
+
         let (mode, here) = self.settings(reader, &fields, bundled.as_ref(), &times);
         if let Some(at) = fields.get(reader, "events") {
             for event in reader.list(&at, "write `events: []` where nothing happens")? {
@@ -226,11 +242,15 @@ impl StoryDraft {
             }
         }
         self.events.sort_by_key(|(at, _)| *at);
+
         let help = "write what must hold, such as `- { at: \"Mon 20:00\", off: [host2] }`";
         let expects = fields.need(reader, "expect", help)?;
-        let expects = reader.list(&expects, help)?;
-        let expects =
-            expects.iter().filter_map(|at| self.expectation(reader, at, &times, lasts)).collect();
+        let expects = reader
+            .list(&expects, help)?
+            .iter()
+            .filter_map(|at| self.expectation(reader, at, &times, lasts))
+            .collect();
+
         let StoryDraft { world, doors, signals, script, events, .. } = self;
         let story = Story {
             name: String::new(),
@@ -263,6 +283,7 @@ impl StoryDraft {
         let help = format!("write {}, or the path of a bundle", either(&shapes));
         let at = fields.need(reader, "home", &help)?;
         let name = reader.word(&at, &help)?;
+
         let shape = SHAPES.iter().find(|(shape, _)| *shape == name);
         let bundled = match shape {
             Some((_, text)) => {
@@ -280,6 +301,7 @@ impl StoryDraft {
                 }
             },
         };
+
         for (key, by) in WORLD_KEYS {
             if let Some(at) = fields.get(reader, key) {
                 merge(&mut self.world[*key], to_json(at.node), *by);
@@ -320,12 +342,12 @@ impl StoryDraft {
 fn moment(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    times: &StoryCalendar,
+    calendar: &StoryCalendar,
     lasts: Duration,
 ) -> Option<Duration> {
-    let after = reader.value(at, times::FORM, |text| times.after(text))?;
+    let after = reader.value(at, times::FORM, |text| calendar.after(text))?;
     if after > lasts {
-        let ends = times.shown(lasts);
+        let ends = calendar.shown(lasts);
         let message = format!("this lies outside of the story, which ends {ends}");
         reader.error(&at.place(), message, "write an earlier moment, or a later `ends`");
         return None;
@@ -347,10 +369,9 @@ fn to_json(node: &Node) -> Value {
         },
         yaml::Value::Scalar { text, plain: false } => text.as_str().into(),
         yaml::Value::List(nodes) => nodes.iter().map(to_json).collect(),
-        yaml::Value::Map(entries) => {
-            let entry = |entry: &yaml::Entry| (entry.key.clone(), to_json(&entry.node));
-            Value::Object(entries.iter().map(entry).collect())
-        }
+        yaml::Value::Map(entries) => Value::Object(
+            entries.iter().map(|entry| (entry.key.clone(), to_json(&entry.node))).collect(),
+        ),
         yaml::Value::Refused => Value::Null,
     }
 }
@@ -362,6 +383,7 @@ fn merge(base: &mut Value, over: Value, name: Option<&str>) {
         *base = over;
         return;
     };
+
     for change in changes {
         let name = name.filter(|name| !change[*name].is_null());
         let same = |existing: &&mut Value| name.is_some_and(|name| existing[name] == change[name]);

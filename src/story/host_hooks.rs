@@ -43,6 +43,7 @@ impl PlayedHooks {
             let end = StampedAnswer { asked: now, answer };
             self.ends.insert(run.clone(), (now.monotonic + takes, end));
         }
+
         self.ends.get(run).filter(|(at, _)| *at <= now.monotonic).map(|(_, end)| end.clone())
     }
 
@@ -56,6 +57,7 @@ impl PlayedHooks {
         let Some(hook) = self.hooks.get(name) else {
             return (Duration::ZERO, Err(format!("the story's `settings` name no hook {name}")));
         };
+
         self.begun.push((at, name.to_owned()));
         if hook.takes > hook.within {
             let late = format!("it did not end within {} s", hook.within.as_secs());
@@ -64,6 +66,7 @@ impl PlayedHooks {
         if let Some(output) = self.failing.get(name) {
             return (hook.takes, Err(output.clone()));
         }
+
         let effects = hook.does.iter().map(|event| Scripted::after(at + hook.takes, event.clone()));
         world.add_script(effects.collect());
         (hook.takes, Ok(()))

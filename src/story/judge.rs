@@ -28,33 +28,37 @@ const ALWAYS: &str =
 
 /// The verdict on each expectation, in the story's order, and at the end on the rules for all
 /// stories.
-pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
-    let verdict = |expects: &Expectation| Verdict {
-        expected: expects.shown(&story.times),
-        mismatches: record.mismatches_with(expects, story),
-    };
-    let mut verdicts: Vec<Verdict> = story.expects.iter().map(verdict).collect();
-    let mut mismatches = record.tally.promises_broken.clone();
-    if record.tally.guests_lost > 0 {
-        mismatches.push(format!("guests lost: {}", record.tally.guests_lost));
+pub fn judge(story: &Story, recording: &Recording) -> Vec<Verdict> {
+    let mut verdicts: Vec<Verdict> = story
+        .expects
+        .iter()
+        .map(|expectation| Verdict {
+            expected: expectation.shown(&story.times),
+            mismatches: recording.mismatches_with(expectation, story),
+        })
+        .collect();
+
+    let mut mismatches = recording.tally.promises_broken.clone();
+    if recording.tally.guests_lost > 0 {
+        mismatches.push(format!("guests lost: {}", recording.tally.guests_lost));
     }
     verdicts.push(Verdict { expected: ALWAYS.into(), mismatches });
     verdicts
 }
 
 impl Recording {
-    fn mismatches_with(&self, expects: &Expectation, story: &Story) -> Vec<String> {
-        let mut differences = self.wrong_states(expects, story);
-        differences.extend(self.wrong_status(expects));
-        differences.extend(self.wrong_actions(expects));
-        differences.extend(self.wrong_totals(expects, story));
-        differences.extend(warnings::missing(expects, self));
+    fn mismatches_with(&self, expectation: &Expectation, story: &Story) -> Vec<String> {
+        let mut differences = self.wrong_states(expectation, story);
+        differences.extend(self.wrong_status(expectation));
+        differences.extend(self.wrong_actions(expectation));
+        differences.extend(self.wrong_totals(expectation, story));
+        differences.extend(warnings::missing(expectation, self));
         differences
     }
 
     /// The hosts and guests that were not in their expected state.
-    fn wrong_states(&self, expects: &Expectation, story: &Story) -> Vec<String> {
-        let Expectation { from, until, states, or_told, .. } = expects;
+    fn wrong_states(&self, expectation: &Expectation, story: &Story) -> Vec<String> {
+        let Expectation { from, until, states, or_told, .. } = expectation;
         let mut differences = Vec::new();
         for state in states {
             if *or_told && self.is_told(&state.subject(), *from) {
@@ -70,15 +74,16 @@ impl Recording {
     }
 
     /// What the status and the notices failed to show.
-    fn wrong_status(&self, expects: &Expectation) -> Vec<String> {
-        let Expectation { from, told, of, .. } = expects;
+    fn wrong_status(&self, expectation: &Expectation) -> Vec<String> {
+        let Expectation { from, told, of, .. } = expectation;
         let mut differences = Vec::new();
         for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
             differences.push(format!("nothing is told of {subject}"));
         }
+
         for subject in of {
             let shown = self.codes_shown(subject, *from);
-            if expects.shown_codes.iter().any(|code| !shown.contains(code)) {
+            if expectation.shown_codes.iter().any(|code| !shown.contains(code)) {
                 differences.push(format!("the status shows [{}] of {subject}", shown.join(", ")));
             }
         }
@@ -86,14 +91,20 @@ impl Recording {
     }
 
     /// Other hooks than expected, and counts above their limits.
-    fn wrong_actions(&self, expects: &Expectation) -> Vec<String> {
-        let Expectation { from, until, hooks, at_most, of, .. } = expects;
+    fn wrong_actions(&self, expectation: &Expectation) -> Vec<String> {
+        let Expectation { from, until, hooks, at_most, of, .. } = expectation;
         let mut differences = Vec::new();
-        let begun = self.hooks.iter().filter(|(at, _)| from <= at && at <= until);
-        let begun: Vec<String> = begun.map(|(_, hook)| hook.clone()).collect();
+
+        let begun: Vec<String> = self
+            .hooks
+            .iter()
+            .filter(|(at, _)| from <= at && at <= until)
+            .map(|(_, hook)| hook.clone())
+            .collect();
         if hooks.as_ref().is_some_and(|hooks| *hooks != begun) {
             differences.push(format!("the hooks [{}] began", begun.join(", ")));
         }
+
         for (count, most) in at_most {
             let counted = self.count(*count, of, *from, *until);
             if counted > *most {
@@ -104,18 +115,20 @@ impl Recording {
     }
 
     /// Missing backups, and hosts that were on for too long or too short a time.
-    fn wrong_totals(&self, expects: &Expectation, story: &Story) -> Vec<String> {
+    fn wrong_totals(&self, expectation: &Expectation, story: &Story) -> Vec<String> {
         let mut differences = Vec::new();
-        let period = expects.period();
+        let period = expectation.period();
         let begins = story.times.begins;
-        for guest in &expects.backed_up {
+
+        for guest in &expectation.backed_up {
             let within = begins + *period.start()..=begins + *period.end();
             if !self.backups.iter().any(|(at, backed_up)| backed_up == guest && within.contains(at))
             {
                 differences.push(format!("no backup of {guest} was completed"));
             }
         }
-        for TimeOn { host, at_least, at_most } in &expects.on_for {
+
+        for TimeOn { host, at_least, at_most } in &expectation.on_for {
             let on = self.truth.time_on(host, *period.start(), *period.end());
             if at_least.is_some_and(|least| on < least) || at_most.is_some_and(|most| on > most) {
                 differences.push(format!("{host} was on for {}", exactly(on)));
@@ -127,14 +140,19 @@ impl Recording {
     /// Whether the status, or a notice sent by then, showed the owner that something about
     /// `subject` is blocked or wrong.
     fn is_told(&self, subject: &Subject, at: Duration) -> bool {
-        let mut notices = self.notices.iter().filter(|(sent, _)| *sent <= at);
         !self.codes_shown(subject, at).is_empty()
-            || notices.any(|(_, about)| about.contains(&subject.to_string()))
+            || self
+                .notices
+                .iter()
+                .any(|(sent, about)| *sent <= at && about.contains(&subject.to_string()))
     }
 
     fn codes_shown(&self, subject: &Subject, at: Duration) -> Vec<String> {
-        let shown = self.shown.iter().rfind(|(since, _)| *since <= at);
-        let codes = shown.and_then(|(_, about)| about.get(&subject.to_string()));
+        let codes = self
+            .shown
+            .iter()
+            .rfind(|(since, _)| *since <= at)
+            .and_then(|(_, about)| about.get(&subject.to_string()));
         codes.into_iter().flatten().cloned().collect()
     }
 
@@ -147,10 +165,14 @@ impl Recording {
     ) -> u64 {
         let within = |at: Duration| from <= at && at <= until;
         let requested = |counts: fn(&Request) -> Option<Subject>| {
-            let requested = self.requests.iter().filter(|(at, _)| within(*at));
-            let subject = requested.filter_map(|(_, request)| counts(request));
-            subject.filter(|subject| of.is_empty() || of.contains(subject)).count()
+            self.requests
+                .iter()
+                .filter(|(at, _)| within(*at))
+                .filter_map(|(_, request)| counts(request))
+                .filter(|subject| of.is_empty() || of.contains(subject))
+                .count()
         };
+
         let counted = match what {
             CountedEvent::Moves => requested(moves),
             CountedEvent::Shutdowns => requested(shuts_down),
@@ -222,8 +244,11 @@ fn is_met(state: &ExpectedState, row: &TruthRow) -> bool {
 fn actual_state(subject: &Subject, row: &TruthRow) -> String {
     match subject {
         Subject::Host(name) => {
-            let phase = row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| phase);
-            let phase = phase.map_or("gone", |phase| word(*phase));
+            let phase = row
+                .hosts
+                .iter()
+                .find(|(host, _)| host == name)
+                .map_or("gone", |(_, phase)| word(*phase));
             format!("{name} is {phase}")
         }
         Subject::Guest(vmid) => match row.guests.iter().find(|guest| guest.vmid == *vmid) {

@@ -13,14 +13,15 @@ const OFF_BELOW_MILLIWATTS: u64 = 5_000;
 
 /// `backend`, with the machines, BMCs and plugs of `world` beside it.
 pub fn with_machines<S: Backend>(backend: S, world: &SharedWorld) -> WithMachines<S, MemoryLink> {
-    let setup = setup(&world.lock().expect("no code panics while it holds the world"));
-    WithMachines::new(backend, setup, MemoryLink(world.clone()))
+    let config = machines_config(&world.lock().expect("no code panics while it holds the world"));
+    WithMachines::new(backend, config, MemoryLink(world.clone()))
 }
 
-fn setup(world: &World) -> MachinesConfig {
+fn machines_config(world: &World) -> MachinesConfig {
     let secret = Secret::new(world.first_token().map(|(_, secret)| secret).unwrap_or_default());
     let url = |place: &str, login| HttpEndpoint::get(format!("https://{place}"), login);
-    let mut setup = MachinesConfig::default();
+    let mut config = MachinesConfig::default();
+
     for machine in world.machines() {
         let name = machine.name.as_str();
         let (probe, off) = if machine.is_pbs() {
@@ -35,8 +36,9 @@ fn setup(world: &World) -> MachinesConfig {
             };
             (MachineProbe::Tcp(format!("{name}:2049")), Some(PowerAction::Url(off)))
         };
-        setup.machines.insert(machine.name.clone(), MachineConfig { probe, off });
+        config.machines.insert(machine.name.clone(), MachineConfig { probe, off });
     }
+
     for (name, way) in world.ways() {
         let way = match way {
             WayFile::Redfish(_) => {
@@ -69,9 +71,9 @@ fn setup(world: &World) -> MachinesConfig {
                 plug(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
             }
         };
-        setup.ways.insert(name.clone(), way);
+        config.ways.insert(name.clone(), way);
     }
-    setup
+    config
 }
 
 fn plug(control: SwitchControl) -> PowerDevice {

@@ -47,6 +47,7 @@ const SENDER: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 40));
 
 /// If the service waits this long after a turn, nothing was in progress.
 const QUIET: Duration = Duration::from_secs(29);
+
 /// How soon turns are skipped, if [`Hooks::turn_interval`] allows it. The closest pace comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pace {
@@ -106,7 +107,7 @@ pub enum ScenarioEvent {
     },
     /// The owner pushes another policy.
     Policy(PolicyUpdate),
-    /// Any other change to the stage.
+    /// Any other change to the simulation.
     Custom(Rc<dyn Fn(&Simulation)>),
 }
 
@@ -158,7 +159,7 @@ pub trait Hooks: 'static {
     }
 
     /// Called before each turn, for people who react to what they see. Returns what they do now.
-    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
+    fn reactions(&self, _simulation: &Simulation) -> Vec<ScenarioEvent> {
         Vec::new()
     }
 
@@ -168,18 +169,25 @@ pub trait Hooks: 'static {
     }
 
     /// Called with each event that affects the service.
-    fn on_event(&self, _stage: &Simulation, _event: &ScenarioEvent) {}
+    fn on_event(&self, _simulation: &Simulation, _event: &ScenarioEvent) {}
 
     /// Called before each turn, with the requests that it will handle.
-    fn before_turn(&self, _stage: &Simulation, _asks: &[Submission]) {}
+    fn before_turn(&self, _simulation: &Simulation, _submissions: &[Submission]) {}
 
     /// Called with the answer to each request.
-    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, _said: &CommandReply) {}
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        _command: &Command,
+        _reply: &CommandReply,
+    ) {
+    }
 
     /// Called after each turn. Returns when the run ends, which is `lasts` by default.
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         _turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -202,13 +210,13 @@ pub struct CompletedTurn<'t> {
 }
 
 /// Runs the future on this thread, with no other task beside it.
-pub fn block_on_local<T>(played: impl Future<Output = T>) -> T {
+pub fn block_on_local<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-    tokio::task::LocalSet::new().block_on(&runtime, played)
+    tokio::task::LocalSet::new().block_on(&runtime, future)
 }
 
-/// Plays `home` to the end.
-pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
+/// Plays `scenario` to the end.
+pub async fn play<K: Hooks>(scenario: Scenario, hooks: &Rc<K>) -> Simulation {
     let Scenario {
         name,
         world,
@@ -222,12 +230,13 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         mut events,
         truth,
         ..
-    } = home;
+    } = scenario;
+
     let initial_entries = [initial_entries, cards_behind(&doors, &world)].concat();
-    let stage = Simulation::new(world, truth);
+    let simulation = Simulation::new(world, truth);
     let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
-    let mut played = ScenarioRun {
+    let mut run = ScenarioRun {
         name,
         settings,
         doors,
@@ -243,25 +252,30 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         changes: 0,
         use_watch: UseWatch::default(),
     };
-    stage.world().has_news();
+
+    simulation.world().has_news();
     let mut store = hooks.journal(None);
-    store.record(stage.clock.now(), &initial_entries).expect("the journal takes what stands");
-    while let Some(restart) = played.run_service(&stage, hooks, store).await {
-        drop(stage.clock.sleep_until(restart.at, stage.clock.working()).await);
+    store.record(simulation.clock.now(), &initial_entries).expect("the journal takes what stands");
+
+    while let Some(restart) = run.run_service(&simulation, hooks, store).await {
+        drop(simulation.clock.sleep_until(restart.at, simulation.clock.working()).await);
         store = hooks.journal(Some(restart.store));
     }
-    stage
+    simulation
 }
 
 /// Journal entries as if `spot` had already read the network cards of the guests that have a door
 /// at their own address.
 fn cards_behind(doors: &BTreeMap<String, spot_model::Door>, world: &World) -> Vec<Entry> {
-    let at_addresses = doors.values().filter(|door| door.own_address.is_some());
-    let card = |guest| {
-        let macs = world.mac_of(guest).into_iter().collect();
-        Entry::GuestCards { guest, macs, addresses: BTreeMap::new() }
-    };
-    at_addresses.filter_map(spot_model::Door::guest).map(card).collect()
+    doors
+        .values()
+        .filter(|door| door.own_address.is_some())
+        .filter_map(spot_model::Door::guest)
+        .map(|guest| {
+            let macs = world.mac_of(guest).into_iter().collect();
+            Entry::GuestCards { guest, macs, addresses: BTreeMap::new() }
+        })
+        .collect()
 }
 
 /// The state of a run in progress, with the events that are still to come.
@@ -293,15 +307,18 @@ struct ScenarioRun {
 /// The future moments at which a reason that may end at any time will have lasted long enough for
 /// the planner to rely on the vote of its host.
 fn trusted_from(status: &Status) -> impl Iterator<Item = Timestamp> {
-    let reasons = status.hosts.iter().flat_map(|host| &host.reasons);
-    let open = reasons.filter(|reason| may_end_early(&reason.code));
-    open.filter_map(|reason| Some(reason.since? + SHORTEST_VOTE_TURN)).filter(|at| status.at < *at)
+    status
+        .hosts
+        .iter()
+        .flat_map(|host| &host.reasons)
+        .filter(|reason| may_end_early(&reason.code))
+        .filter_map(|reason| Some(reason.since? + SHORTEST_VOTE_TURN))
+        .filter(|at| status.at < *at)
 }
 
 /// Whether a turn shows a cause that the simulated cluster cannot see, for which a host may be
 /// woken or powered off again.
 fn explains_circles(report: &TurnReport) -> bool {
-    let mut reasons = report.status().hosts.iter().flat_map(|host| &host.reasons);
     let is_cause = |entry: &Entry| {
         matches!(
             entry,
@@ -318,23 +335,25 @@ fn explains_circles(report: &TurnReport) -> bool {
                 | Entry::ShutdownEnded { .. }
         )
     };
-    reasons.any(|reason| reason.code == ReasonCode::Ahead)
-        || report.status().hosts.iter().any(|host| host.testing_wake)
+
+    let hosts = &report.status().hosts;
+    hosts.iter().flat_map(|host| &host.reasons).any(|reason| reason.code == ReasonCode::Ahead)
+        || hosts.iter().any(|host| host.testing_wake)
         || report.entries.iter().any(|stored| is_cause(&stored.entry))
 }
 
 /// A request that waits for its answer.
 struct PendingCommand {
     by: String,
-    ask: Command,
+    command: Command,
     answer: oneshot::Receiver<CommandReply>,
 }
 
 /// Shows the hooks the replies that have arrived, and keeps the commands that still wait for one.
-fn deliver_replies(stage: &Simulation, hooks: &impl Hooks, waiting: &mut Vec<PendingCommand>) {
+fn deliver_replies(simulation: &Simulation, hooks: &impl Hooks, waiting: &mut Vec<PendingCommand>) {
     waiting.retain_mut(|pending| match pending.answer.try_recv() {
         Ok(reply) => {
-            hooks.on_reply(stage, &pending.by, &pending.ask, &reply);
+            hooks.on_reply(simulation, &pending.by, &pending.command, &reply);
             false
         }
         Err(oneshot::error::TryRecvError::Empty) => true,
@@ -353,27 +372,29 @@ impl ScenarioRun {
     /// Runs the service until it stops. Returns `None` at the end of the run.
     async fn run_service<K: Hooks>(
         &mut self,
-        stage: &Simulation,
+        simulation: &Simulation,
         hooks: &Rc<K>,
         store: JournalStore,
     ) -> Option<Restart> {
         let mut service =
-            Service::new(AnyBackend::new(stage.backend(hooks)), store, self.settings.clone());
+            Service::new(AnyBackend::new(simulation.backend(hooks)), store, self.settings.clone());
         service.set_doors(&self.doors);
         self.use_watch.service_starts(&self.doors);
         let readings = service.signals();
         readings.register(self.signals.keys());
+
         let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
         let mut waiting: Vec<PendingCommand> = Vec::new();
         // Packets sent while the service was down are lost.
-        drop(stage.world().take_woken_macs());
+        drop(simulation.world().take_woken_macs());
+
         let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
         let mut was_unhurried = false;
         for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
-            let at = stage.clock.now().monotonic;
+            let at = simulation.clock.now().monotonic;
             let ledger = service.store().ledger();
             if let Some(lasting) =
-                self.apply_due_events(stage, &**hooks, ledger, &mut inbox, &mut waiting)
+                self.apply_due_events(simulation, &**hooks, ledger, &mut inbox, &mut waiting)
             {
                 let alive = service.now().civil;
                 let mut store = service.into_parts().1;
@@ -381,32 +402,36 @@ impl ScenarioRun {
                 store.heartbeat(alive).expect("memory can be written");
                 return Some(Restart { at: at + lasting, store });
             }
-            self.prepare_turn(stage, service.store().ledger(), &readings, &mut inbox);
-            hooks.before_turn(stage, &inbox.commands);
+
+            self.prepare_turn(simulation, service.store().ledger(), &readings, &mut inbox);
+            hooks.before_turn(simulation, &inbox.commands);
             let report = tokio::select! {
                 biased;
                 () = hooks.stops() => None,
                 report = service.turn(std::mem::take(&mut inbox)) => Some(report),
             };
             let Some(report) = report else {
-                let at = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
+                let at = simulation.clock.now().monotonic + STARTED_AGAIN_AFTER;
                 return Some(Restart { at, store: service.into_parts().1 });
             };
-            self.inform_safety_rules(stage, &report);
-            deliver_replies(stage, &**hooks, &mut waiting);
+
+            self.inform_safety_rules(simulation, &report);
+            deliver_replies(simulation, &**hooks, &mut waiting);
+
             let more_to_come = !self.events.is_empty();
-            let is_unhurried = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
+            let is_unhurried = report.revisit.monotonic >= simulation.clock.now().monotonic + QUIET;
             let is_idle = is_unhurried && report.entries.is_empty();
             let is_quiet = was_unhurried && is_idle;
             was_unhurried = is_unhurried;
             let store = service.store();
             let turn =
                 CompletedTurn { at, report: &report, store, more_to_come, is_idle, is_quiet };
-            self.lasts = hooks.after_turn(stage, &turn, self.lasts);
+            self.lasts = hooks.after_turn(simulation, &turn, self.lasts);
             if at >= self.lasts {
                 return None;
             }
-            self.wait_after_turn(stage, service.backend(), &report, &**hooks).await;
+
+            self.wait_after_turn(simulation, service.backend(), &report, &**hooks).await;
         }
         panic!("{} goes round in a circle", self.name);
     }
@@ -415,25 +440,26 @@ impl ScenarioRun {
     /// how long, and leaves the later events for its next start.
     fn apply_due_events(
         &mut self,
-        stage: &Simulation,
+        simulation: &Simulation,
         hooks: &impl Hooks,
         ledger: &Ledger,
         inbox: &mut Inbox,
         waiting: &mut Vec<PendingCommand>,
     ) -> Option<Duration> {
-        let now = stage.clock.now();
+        let now = simulation.clock.now();
         let at = now.monotonic;
         // Both calls remember what they saw, so neither may be skipped.
         let mut has_news = self.windows_change(now.civil);
         has_news |= self.edge_passes(ledger, now.civil);
-        self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
+
+        self.events.extend(hooks.reactions(simulation).into_iter().rev().map(|event| (at, event)));
         let mut down_for = None;
         while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
-            hooks.on_event(stage, &event);
+            hooks.on_event(simulation, &event);
             match event {
                 ScenarioEvent::Command { ask, by, confirmed } => {
                     let (reply_to, answer) = oneshot::channel();
-                    waiting.push(PendingCommand { by: by.clone(), ask: ask.clone(), answer });
+                    waiting.push(PendingCommand { by: by.clone(), command: ask.clone(), answer });
                     let reply_to = Some(reply_to);
                     inbox.commands.push(Submission { command: ask, by, confirmed, reply_to });
                 }
@@ -458,13 +484,14 @@ impl ScenarioRun {
                     down_for = Some(lasting);
                     break;
                 }
-                ScenarioEvent::Custom(act) => act(stage),
+                ScenarioEvent::Custom(act) => act(simulation),
             }
             has_news = true;
         }
+
         // The simulated cluster cannot see commands, signals and windows, which justify requests.
         if has_news {
-            stage.world().has_news();
+            simulation.world().has_news();
         }
         down_for
     }
@@ -472,33 +499,38 @@ impl ScenarioRun {
     /// Gives the service the packets, calls and signal values for its next turn.
     fn prepare_turn(
         &mut self,
-        stage: &Simulation,
+        simulation: &Simulation,
         ledger: &Ledger,
         readings: &Signals,
         inbox: &mut Inbox,
     ) {
-        inbox.knocks = stage.heard();
+        inbox.knocks = simulation.heard();
         inbox.calls.extend(self.mounts.iter().cloned());
         for (name, value) in &self.signals {
             let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
-            readings.note(name, SignalReading { at: stage.clock.now().civil, value });
+            readings.note(name, SignalReading { at: simulation.clock.now().civil, value });
         }
+
         if let Some(policy) = &self.in_force {
-            self.use_watch.before_turn(policy, &stage.world(), ledger, &self.signals);
+            self.use_watch.before_turn(policy, &simulation.world(), ledger, &self.signals);
         }
     }
 
     /// Passes on what the safety rules need to know of a turn, and the cluster cannot see itself.
-    fn inform_safety_rules(&mut self, stage: &Simulation, report: &TurnReport) {
-        self.use_watch.after_turn(report, &mut stage.world());
+    fn inform_safety_rules(&mut self, simulation: &Simulation, report: &TurnReport) {
+        self.use_watch.after_turn(report, &mut simulation.world());
         self.edges.extend(trusted_from(report.status()));
+
         // The simulated cluster does not see the calls of a mounted share.
-        let mut entries = report.entries.iter().map(|stored| &stored.entry);
-        if entries.any(|entry| matches!(entry, Entry::DoorCalled { reconnects: true, .. })) {
-            stage.world().has_news();
+        let has_reconnected = report
+            .entries
+            .iter()
+            .any(|stored| matches!(stored.entry, Entry::DoorCalled { reconnects: true, .. }));
+        if has_reconnected {
+            simulation.world().has_news();
         }
         if explains_circles(report) {
-            stage.world().explains_circles();
+            simulation.world().explains_circles();
         }
     }
 
@@ -511,12 +543,18 @@ impl ScenarioRun {
             self.in_force = Some(policy.clone());
         }
         let Some(policy) = &self.in_force else { return false };
-        let open = policy.hosts().keys().flat_map(|host| {
-            let open = policy.scheduled(host, now, &[]);
-            open.map(move |window| (Some(host.clone()), window.opening.opens))
+
+        let of_hosts = policy.hosts().keys().flat_map(|host| {
+            policy
+                .scheduled(host, now, &[])
+                .map(move |window| (Some(host.clone()), window.opening.opens))
         });
-        let rules = policy.guest_rules().iter().filter_map(|rule| rule.window_at(now).0);
-        let open = open.chain(rules.map(|window| (None, window.opens))).collect();
+        let of_rules = policy
+            .guest_rules()
+            .iter()
+            .filter_map(|rule| rule.window_at(now).0)
+            .map(|window| (None, window.opens));
+        let open = of_hosts.chain(of_rules).collect();
         std::mem::replace(&mut self.open, open) != self.open
     }
 
@@ -525,17 +563,18 @@ impl ScenarioRun {
         let edges = ledger.hosts.values().flat_map(|host| {
             let ends = host.leases.iter().filter_map(|lease| lease.until);
             let booked_off = host.off_bookings.iter().flat_map(|off| [off.from, off.until]);
-            let ends = ends.chain(booked_off);
             let beginnings = host.bookings.iter().map(|lease| lease.since);
-            ends.chain(beginnings).chain(host.pauses.iter().filter_map(|pause| pause.until))
+            let pause_ends = host.pauses.iter().filter_map(|pause| pause.until);
+            ends.chain(booked_off).chain(beginnings).chain(pause_ends)
         });
+
         let ahead = edges.filter(|edge| now < *edge).collect();
         std::mem::replace(&mut self.edges, ahead).iter().any(|edge| *edge <= now)
     }
 }
 
 impl Simulation {
-    /// A stage whose clock advances the simulated cluster.
+    /// A simulation whose clock advances the cluster.
     pub fn new(world: World, truth: Option<Arc<Mutex<GroundTruth>>>) -> Simulation {
         let start = world.now();
         let clock = LeapClock::new(start);
@@ -548,6 +587,7 @@ impl Simulation {
                 booted: Cell::default(),
             };
         };
+
         let world = Arc::new(Mutex::new(world));
         let moved = world.clone();
         clock.on_leap(move |at| {
@@ -563,6 +603,7 @@ impl Simulation {
             truth.sample(&world, start);
             world.wall()
         });
+
         Simulation { world, clock, start, host_hooks: Rc::default(), booted: Cell::default() }
     }
 
@@ -573,18 +614,23 @@ impl Simulation {
     /// Wake-up packets sent since the last turn.
     fn heard(&self) -> Vec<Knock> {
         let at = self.clock.now().civil;
-        let knock = |mac| Knock { mac, from: SENDER.to_string(), from_here: false, at };
-        self.world().take_woken_macs().into_iter().map(knock).collect()
+        self.world()
+            .take_woken_macs()
+            .into_iter()
+            .map(|mac| Knock { mac, from: SENDER.to_string(), from_here: false, at })
+            .collect()
     }
 
     /// The API addresses: every host has its own.
     pub fn endpoints(&self) -> Endpoints {
         let world = self.world();
-        let endpoint = |host: &spot_sim::power::Host| {
-            let endpoint = Endpoint { node: host.node.clone(), has_url: true, fixed: true };
-            (host.name.clone(), endpoint)
-        };
-        let hosts: BTreeMap<HostName, Endpoint> = world.hosts().map(endpoint).collect();
+        let hosts: BTreeMap<HostName, Endpoint> = world
+            .hosts()
+            .map(|host| {
+                let endpoint = Endpoint { node: host.node.clone(), has_url: true, fixed: true };
+                (host.name.clone(), endpoint)
+            })
+            .collect();
         let prefer = hosts.keys().next().cloned().into_iter().collect();
         let token = world.first_token().expect("a world has a token").0.to_owned();
         Endpoints { hosts, prefer, token }

@@ -83,32 +83,35 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         ended: RefCell::default(),
         now: Cell::default(),
     });
+
     let truth = Arc::new(Mutex::new(GroundTruth::default()));
-    let home = Scenario { truth: Some(truth.clone()), ..story.home() };
-    let stage = play::play(home, &recorder).await;
+    let scenario = Scenario { truth: Some(truth.clone()), ..story.home() };
+    let simulation = play::play(scenario, &recorder).await;
+
     let to_line = |event: &LoggedEvent| LogLine {
-        at: Duration::try_from(event.at.duration_since(stage.start)).unwrap_or_default(),
+        at: Duration::try_from(event.at.duration_since(simulation.start)).unwrap_or_default(),
         entry: None,
         who: event.who.clone(),
         what: event.what.clone(),
     };
-    let mut lines: Vec<LogLine> = stage.world().log().iter().map(to_line).collect();
+    let mut lines: Vec<LogLine> = simulation.world().log().iter().map(to_line).collect();
     lines.extend(recorder.lines.take());
     lines.sort_by_key(|line| line.at);
+
     let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
-    let record = Recording {
+    let recording = Recording {
         lines,
-        tally: stage.world().tally(),
+        tally: simulation.world().tally(),
         truth,
         backups: recorder.backups.take(),
         requests: recorder.requests.take(),
-        hooks: stage.host_hooks.borrow().begun.clone(),
+        hooks: simulation.host_hooks.borrow().begun.clone(),
         shown: recorder.shown.take(),
         notices: recorder.notices.take(),
         warnings: recorder.warnings.take(),
         ended: recorder.ended.take(),
     };
-    (record, stage)
+    (recording, simulation)
 }
 
 /// A channel with the default severity, and one for the remarks that it leaves out.
@@ -204,23 +207,25 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         self.interrupted.set(true);
     }
 
-    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.other.on_event(stage, event);
+    fn on_event(&self, simulation: &Simulation, event: &ScenarioEvent) {
+        self.other.on_event(simulation, event);
     }
 
-    fn before_turn(&self, stage: &Simulation, asks: &[Submission]) {
-        self.now.set(stage.clock.now().monotonic);
-        self.other.before_turn(stage, asks);
+    fn before_turn(&self, simulation: &Simulation, submissions: &[Submission]) {
+        self.now.set(simulation.clock.now().monotonic);
+        self.other.before_turn(simulation, submissions);
     }
 
-    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
-        self.other.on_reply(stage, by, ask, reply);
+    fn on_reply(&self, simulation: &Simulation, by: &str, command: &Command, reply: &CommandReply) {
+        self.other.on_reply(simulation, by, command, reply);
+
         let reply = match reply {
             CommandReply::Accepted { .. } | CommandReply::Preview { .. } => return,
             CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
             CommandReply::Confirm { sentence } => format!("not confirmed: {sentence}"),
         };
-        let wanted = serde_json::to_value(ask).expect("an ask has a form");
+
+        let wanted = serde_json::to_value(command).expect("an ask has a form");
         let wanted = wanted["want"].as_str().unwrap_or_default();
         let what = format!("`{wanted}` {reply}");
         let at = self.now.get();
@@ -229,7 +234,7 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -240,16 +245,18 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             LogLine { at: stored.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
-        self.note_backups(&stage.world());
+        self.note_backups(&simulation.world());
+
         let status = turn.report.status();
         let about = problems(status);
         let mut shown = self.shown.borrow_mut();
         if shown.last().is_none_or(|(_, last)| *last != about) {
             shown.push((turn.at, about));
         }
+
         let sent = self.outboxes.borrow_mut().each_mut().map(|outbox| outbox.contents(status));
         for notice in sent.into_iter().flatten() {
-            self.lines.borrow_mut().extend(notice_lines(stage.clock.now().monotonic, &notice));
+            self.lines.borrow_mut().extend(notice_lines(simulation.clock.now().monotonic, &notice));
             if notice.severity == Severity::Remark {
                 continue;
             }
@@ -257,13 +264,21 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
                 self.ended.borrow_mut().extend(notice.ended.into_iter().map(|key| (turn.at, key)));
                 continue;
             }
-            let about = notice.alerts.iter().flat_map(|alert| [&alert.key.host, &alert.key.guest]);
-            self.notices.borrow_mut().push((turn.at, about.flatten().cloned().collect()));
+
+            let about = notice
+                .alerts
+                .iter()
+                .flat_map(|alert| [&alert.key.host, &alert.key.guest])
+                .flatten()
+                .cloned()
+                .collect();
+            self.notices.borrow_mut().push((turn.at, about));
             self.warnings
                 .borrow_mut()
                 .extend(notice.alerts.into_iter().map(|alert| (turn.at, alert)));
         }
-        self.other.after_turn(stage, turn, lasts)
+
+        self.other.after_turn(simulation, turn, lasts)
     }
 }
 
@@ -276,6 +291,7 @@ fn problems(status: &Status) -> CodesBySubject {
             about.entry(subject).or_default().insert(hold.code.to_string());
         }
     }
+
     for host in &status.hosts {
         for reason in host.reasons.iter().filter(|reason| !reason.code.ordinary()) {
             about.entry(host.name.to_string()).or_default().insert(reason.code.to_string());

@@ -81,7 +81,7 @@ impl Hooks for Reopened {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -95,13 +95,14 @@ impl Hooks for Reopened {
 fn reopen(name: &str) -> (Status, Ledger) {
     let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(name);
     let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let journal = folder.path().join("journal.db");
+    let directory = tempfile::tempdir().unwrap();
+    let journal = directory.path().join("journal.db");
     std::fs::write(&journal, std::fs::read(kept.join("journal.db")).unwrap()).unwrap();
+
     let file = PolicyFile { name: "policy.yaml".into(), text: read("policy.yaml") };
     let policy = Box::new(text::read(&[file]).policy.unwrap());
     let door = Door::new(DoorTarget::Guest(Vmid(209)), Duration::from_secs(24 * 3600));
-    let home = Scenario {
+    let scenario = Scenario {
         name: "home".into(),
         world: World::read(&read("world.yaml")).unwrap(),
         initial_entries: Vec::new(),
@@ -114,8 +115,9 @@ fn reopen(name: &str) -> (Status, Ledger) {
         events: Vec::new(),
         truth: None,
     };
+
     let reopened = Rc::new(Reopened { journal, last: RefCell::default() });
-    drop(super::block_on_local(play::play(home, &reopened)));
+    drop(super::block_on_local(play::play(scenario, &reopened)));
     reopened.last.take().unwrap()
 }
 
@@ -134,6 +136,7 @@ fn what_the_released_version_left_in_force_is_in_force_again() {
 #[test]
 fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
     let (status, ledger) = reopen("journal-2-pool");
+
     // The magic packet for host8 came at another moment.
     let knock = "host8 awake for 127.0.0.1 until 2030-11-03T06:02:04.657843325Z, guest 208: games";
     let same = IN_FORCE.into_iter().filter(|line| !line.starts_with("host8 awake for"));
@@ -155,6 +158,7 @@ fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
 #[test]
 fn what_version_0_2_0_left_in_force_is_in_force_again() {
     let (status, ledger) = reopen("journal-3");
+
     // In this home a phone holds a third lease, the magic packet came at another moment, and host14
     // was switched on manually.
     let own = [
@@ -183,6 +187,7 @@ fn what_version_0_2_0_left_in_force_is_in_force_again() {
 #[test]
 fn what_version_0_3_0_left_in_force_is_in_force_again() {
     let (status, ledger) = reopen("journal-4");
+
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
@@ -210,6 +215,7 @@ fn what_version_0_3_0_left_in_force_is_in_force_again() {
 #[test]
 fn what_version_0_4_0_left_in_force_is_in_force_again() {
     let (status, ledger) = reopen("journal-5");
+
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
@@ -251,6 +257,7 @@ fn what_version_0_4_0_left_in_force_is_in_force_again() {
 #[test]
 fn what_version_0_5_0_left_in_force_is_in_force_again() {
     let (status, ledger) = reopen("journal-6");
+
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
@@ -269,8 +276,7 @@ fn what_version_0_5_0_left_in_force_is_in_force_again() {
     assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
 
     assert_eq!(booked(&status), BOOKED);
-    let requested = status.guests.iter().filter(|guest| guest.started_on_request);
-    assert_eq!(Vec::from_iter(requested.map(|guest| guest.vmid.0)), [208, 209, 222]);
+    assert_eq!(started_on_request(&status), [208, 209, 222]);
 
     let host = |name: &str| ledger.host(&name.into());
     for (name, watt_hours) in [("filer", 41), ("host1", 17), ("host16", 46), ("host7", 19)] {
@@ -296,6 +302,7 @@ fn what_version_0_5_0_left_in_force_is_in_force_again() {
 #[test]
 fn what_version_0_6_0_left_in_force_is_in_force_again() {
     let (status, ledger) = reopen("journal-7");
+
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
@@ -320,13 +327,17 @@ fn what_version_0_6_0_left_in_force_is_in_force_again() {
     let same =
         IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
     assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
-    assert_eq!(booked(&status), BOOKED);
-    let requested = status.guests.iter().filter(|guest| guest.started_on_request);
-    assert_eq!(Vec::from_iter(requested.map(|guest| guest.vmid.0)), [208, 209, 222, 224]);
 
-    let begun = ledger.leases().filter_map(|(host, lease)| Some((host, lease.tag.booked_from?)));
-    let begun = Vec::from_iter(begun.map(|(host, from)| format!("{host} {from}")));
+    assert_eq!(booked(&status), BOOKED);
+    assert_eq!(started_on_request(&status), [208, 209, 222, 224]);
+
+    let begun: Vec<_> = ledger
+        .leases()
+        .filter_map(|(host, lease)| Some((host, lease.tag.booked_from?)))
+        .map(|(host, from)| format!("{host} {from}"))
+        .collect();
     assert_eq!(begun, ["host10 2030-01-07T06:30:00Z"]);
+
     for (code, since, accepted) in [
         ("certificate_ends", "2030-01-07T04:18:30.802566935Z", false),
         ("scrub_overdue", "2030-01-07T04:45:38.700869225Z", true),
@@ -373,13 +384,7 @@ fn what_version_0_7_0_left_in_force_is_in_force_again() {
     let moved = "host13 on for anna from 2030-07-02T10:00:00Z until 2030-07-02T12:00:00Z";
     assert_eq!(booked(&status), [&BOOKED[..], &[moved]].concat());
 
-    let requested: Vec<u32> = status
-        .guests
-        .iter()
-        .filter(|guest| guest.started_on_request)
-        .map(|guest| guest.vmid.0)
-        .collect();
-    assert_eq!(requested, [208, 209, 222, 224, 230, 231]);
+    assert_eq!(started_on_request(&status), [208, 209, 222, 224, 230, 231]);
     assert!(ledger.guest(Vmid(228)).runs_for_backup());
 
     for (code, since, accepted) in [
@@ -395,12 +400,24 @@ fn what_version_0_7_0_left_in_force_is_in_force_again() {
     }
 }
 
+fn started_on_request(status: &Status) -> Vec<u32> {
+    status
+        .guests
+        .iter()
+        .filter(|guest| guest.started_on_request)
+        .map(|guest| guest.vmid.0)
+        .collect()
+}
+
 fn booked(status: &Status) -> Vec<String> {
-    let bookings = status.bookings.iter().map(|booking| {
-        let BookingView { host, by, from, until, .. } = booking;
-        format!("{host} {} for {by} from {from} until {until}", booking.state())
-    });
-    bookings.collect()
+    status
+        .bookings
+        .iter()
+        .map(|booking| {
+            let BookingView { host, by, from, until, .. } = booking;
+            format!("{host} {} for {by} from {from} until {until}", booking.state())
+        })
+        .collect()
 }
 
 fn word(value: &impl Serialize) -> String {
@@ -425,6 +442,7 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
             let wants = word(&lease.wants);
             lines.insert(format!("{name} {wants} for {} until {until}{guest}{because}", lease.by));
         }
+
         let record = ledger.host(name);
         let leases = record.leases.len();
         lines.insert(format!("ledger: {name} has {leases} leases"));
@@ -434,17 +452,20 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         lines.extend(record.drained().map(|_| format!("ledger: {name} is drained")));
         lines.extend(record.frozen().map(|_| format!("ledger: {name} is frozen")));
     }
+
     for guest in &status.guests {
         let vmid = guest.vmid;
         let again = guest.stop_record.as_ref().map(|away| word(&away.how));
         lines.extend(again.map(|how| format!("guest {vmid} will be started again: {how}")));
     }
+
     for door in &status.doors {
         let guest = door.guest.map(|vmid| vmid.to_string()).unwrap_or_default();
         let host = door.host.as_ref().map_or("", |host| host.as_str());
         let to = format!("guest {guest} on {host}");
         lines.insert(format!("door {} is {}: {to}", door.name, word(&door.state)));
     }
+
     let waiting = ledger.guests.iter().filter(|(_, record)| record.should_run());
     lines.extend(waiting.map(|(vmid, _)| format!("ledger: guest {vmid} should run")));
     lines

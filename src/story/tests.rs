@@ -6,10 +6,13 @@ use super::*;
 
 /// The example in the documentation.
 fn example() -> String {
-    let source = include_str!("lib.rs");
-    let lines = source.lines().skip_while(|line| *line != "//! ```yaml").skip(1);
-    let lines = lines.take_while(|line| *line != "//! ```");
-    lines.map(|line| line.trim_start_matches("//! ").to_owned() + "\n").collect()
+    include_str!("lib.rs")
+        .lines()
+        .skip_while(|line| *line != "//! ```yaml")
+        .skip(1)
+        .take_while(|line| *line != "//! ```")
+        .map(|line| line.trim_start_matches("//! ").to_owned() + "\n")
+        .collect()
 }
 
 fn read(text: &str) -> ParsedStory {
@@ -19,10 +22,12 @@ fn read(text: &str) -> ParsedStory {
 #[test]
 fn the_documented_story_is_valid() {
     let reading = read(&example());
+
     assert_eq!(reading.faults, []);
     let story = reading.story.expect("no fault refuses it");
     assert_eq!(story.name, "story");
     assert_eq!(story.head, ["The comment at the top tells the story."]);
+
     let expected: Vec<String> =
         story.expects.iter().map(|expectation| expectation.shown(&story.times)).collect();
     assert_eq!(
@@ -59,6 +64,7 @@ fn an_error_in_a_story_has_its_place_and_remedy() {
     ] {
         let text = example().replacen(right, wrong, 1);
         let faults = read(&text).faults;
+
         let Some(fault) = faults.first() else {
             assert!(at.is_empty(), "{wrong} is accepted");
             continue;
@@ -71,8 +77,10 @@ fn an_error_in_a_story_has_its_place_and_remedy() {
 #[test]
 fn a_story_is_judged_by_the_state_of_the_cluster() {
     let story = read(&example()).story.expect("no fault refuses it");
+
     let record = block_on_local(record(&story));
     let verdicts = judge(&story, &record);
+
     let held: Vec<bool> = verdicts.iter().map(|verdict| verdict.mismatches.is_empty()).collect();
     assert_eq!(held, [true; 6], "{verdicts:#?}");
 }
@@ -96,6 +104,7 @@ fn backups_hours_and_warnings_are_judged() {
     let with = |item: &str| read(&format!("{EVENING}  - {item}\n")).story.expect(item);
     let silent = with("{ running: [100] }");
     let record = block_on_local(record(&silent));
+
     for (item, holds) in [
         ("{ backed_up: [100] }", true),
         ("{ backed_up: [101] }", false),
@@ -111,6 +120,7 @@ fn backups_hours_and_warnings_are_judged() {
         let verdicts = judge(&with(item), &record);
         assert_eq!(verdicts[0].mismatches.is_empty(), holds, "{verdicts:#?}");
     }
+
     assert!(record.lines.iter().any(|line| line.what.starts_with("(warning) host2")));
     let needed = "{ warned: [goes_off], of: [host2] }";
     let unexpected = unexpected_warnings(&silent, &record);

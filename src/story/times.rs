@@ -60,13 +60,18 @@ fn first_from(text: &str, from: Timestamp, zone: &TimeZone) -> Result<Timestamp,
         let (day, time) = text.trim().split_once(' ')?;
         let weekday = i8::try_from(DAYS.iter().position(|known| *known == day)?).ok()?;
         let time: Time = time.trim().parse().ok()?;
-        let dates = zone.to_datetime(from).date().series(1.day()).take(8);
-        let dates = dates.filter(|date| date.weekday().to_monday_zero_offset() == weekday);
-        let mut moments =
-            dates.filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok());
-        let first = moments.find(|at| at.timestamp() >= from)?;
+
+        let first = zone
+            .to_datetime(from)
+            .date()
+            .series(1.day())
+            .take(8)
+            .filter(|date| date.weekday().to_monday_zero_offset() == weekday)
+            .filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok())
+            .find(|at| at.timestamp() >= from)?;
         Some(first.checked_add(i64::from(weeks).weeks()).ok()?.timestamp())
     };
+
     read().ok_or_else(|| ValueError {
         message: format!("`{text}` is not a moment of a story"),
         help: FORM.into(),
@@ -82,12 +87,15 @@ mod tests {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
         let times = StoryCalendar::read("Fri 17:30", zone, None).unwrap();
         assert_eq!(times.begins.to_string(), "2026-01-09T16:30:00Z");
+
         let hours = |text: &str| times.after(text).unwrap().as_secs() / 3600;
         assert_eq!([hours("Fri 17:30"), hours("Fri 18:30"), hours("Fri 16:30")], [0, 1, 167]);
         assert_eq!(times.shown(times.after("Mon 10:00:20").unwrap()), "Mon 10:00:20");
         assert_eq!(times.shown(times.after("Mon 08:15").unwrap()), "Mon 08:15");
+
         assert_eq!([hours("Fri 17:30 +1w"), hours("Fri 16:30 +1w")], [168, 335]);
         assert_eq!(times.shown(times.after("Mon 08:15 +20w").unwrap()), "Mon 08:15 +20w");
+
         for text in ["Mon", "Mon 07:30 +1", "07:30", "Mo 07:30", "Mon 25:00", "Mon 7.30", ""] {
             assert!(times.after(text).is_err(), "{text}");
         }

@@ -38,9 +38,9 @@ impl GroundTruth {
             let machines = world.machines().map(|machine| (&machine.name, machine.phase));
             world.hosts().map(|host| (&host.name, host.phase)).chain(machines)
         };
+
         if let Some(last) = self.0.last() {
-            let hosts = last.hosts.iter().map(|(name, phase)| (name, *phase));
-            let same_hosts = hosts.eq(phases());
+            let same_hosts = last.hosts.iter().map(|(name, phase)| (name, *phase)).eq(phases());
             let guests = last
                 .guests
                 .iter()
@@ -51,6 +51,7 @@ impl GroundTruth {
                 return;
             }
         }
+
         let guest = |guest: &spot_sim::guests::Guest| GuestTruth {
             vmid: guest.vmid,
             host: guest.host.clone(),

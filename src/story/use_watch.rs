@@ -44,8 +44,11 @@ pub(super) struct UseWatch {
 impl UseWatch {
     /// A service that has just started has seen nothing yet.
     pub fn service_starts(&mut self, doors: &BTreeMap<String, Door>) {
-        let at_addresses = doors.values().filter(|door| door.own_address.is_some());
-        self.behind_doors = at_addresses.filter_map(Door::guest).collect();
+        self.behind_doors = doors
+            .values()
+            .filter(|door| door.own_address.is_some())
+            .filter_map(Door::guest)
+            .collect();
         self.busy_since.clear();
     }
 
@@ -64,10 +67,12 @@ impl UseWatch {
         {
             return;
         }
+
         let now = world.now();
         for host in policy.hosts().keys().filter(|host| is_scheduled(policy, ledger, host, now)) {
             self.due_not_before.insert(host.clone(), now);
         }
+
         for guest in world.guests().filter(|guest| guest.run == GuestRunState::Running) {
             let vmid = guest.vmid;
             let tags = guest.tags();
@@ -79,6 +84,7 @@ impl UseWatch {
             let is_implied = self.behind_doors.contains(&vmid) && !rule.ignores_load();
             let implied = is_implied.then(UseSettings::default);
             let Some(settings) = rule.use_settings().or(implied.as_ref()) else { continue };
+
             let streams = !settings.names_signs()
                 && guest.lasting_load(now).is_some()
                 && guest.sending_rate() > SENT_BYTES_PER_SECOND
@@ -86,9 +92,11 @@ impl UseWatch {
             if !streams && !is_busy(policy, settings, guest, sources, now) {
                 continue;
             }
+
             let since =
                 busy_before.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);
             self.busy_since.insert(vmid, (host.clone(), since));
+
             let due = self.due_not_before.get(host).copied().unwrap_or(world.start());
             let is_within_limit =
                 now + USE_DETECTION_TIME < due + settings.at_most.unwrap_or(AT_MOST);
@@ -123,8 +131,11 @@ impl UseWatch {
 /// Whether a window or a lease with a named end keeps `host` on.
 fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestamp) -> bool {
     let record = ledger.host(host);
-    let mut leases = record.leases.iter().filter(|lease| lease.origin == LeaseOrigin::Requested);
-    let is_leased = leases.any(|lease| lease.guest.is_none() && lease.until > Some(now));
+    let is_leased = record
+        .leases
+        .iter()
+        .filter(|lease| lease.origin == LeaseOrigin::Requested)
+        .any(|lease| lease.guest.is_none() && lease.until > Some(now));
     let is_open = policy.scheduled(host, now, &[]).next().is_some()
         && !record.off_bookings.iter().any(|off| off.covers(now));
     (is_leased || is_open) && !record.is_paused() && !is_kept_off(policy, ledger, host)
@@ -149,6 +160,7 @@ fn is_busy(
         Some(Some(SignalValues::List(_))) => false,
         Some(None) | None => true,
     });
+
     let (percent, rate) = if settings.names_signs() {
         (settings.cpu_percent, settings.traffic.map(|rate| rate.0))
     } else {
@@ -177,9 +189,10 @@ fn is_overridden(
         || ledger.test_wakes.contains_key(host);
     let is_wanted_elsewhere =
         ledger.leases().any(|(on, lease)| on != host && lease.guest == Some(traits.vmid));
-    let mut off_conditions = policy.guest_rest_conditions(traits);
-    let guest_is_kept_off =
-        off_conditions.any(|(_, condition)| ledger.conditions.counting(&condition.is).is_some());
+    let guest_is_kept_off = policy
+        .guest_rest_conditions(traits)
+        .any(|(_, condition)| ledger.conditions.counting(&condition.is).is_some());
+
     is_ordered_off
         || is_wanted_elsewhere
         || guest_is_kept_off
@@ -229,10 +242,12 @@ script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
         let mut world = World::read(WORLD).unwrap();
         let mut watch = UseWatch::default();
+
         for _ in 0..minutes {
             world.advance_to(world.now() + Duration::from_mins(1));
             watch.before_turn(&policy, &world, &Ledger::default(), &Sources::new());
         }
+
         let request = Request::Hibernate { guest: Vmid(100), host: "a".into() };
         let at = world.now();
         let by_configured_votes = false;

@@ -13,38 +13,52 @@ use super::play::ScenarioEvent;
 use super::record::Recording;
 
 /// How the warnings and their ends differ from what an expectation says of them.
-pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> {
+pub(super) fn missing(expectation: &Expectation, recording: &Recording) -> Vec<String> {
     let mut missing = Vec::new();
-    for code in &expects.warned {
+    for code in &expectation.warned {
         let sent = || {
-            let within = record.warnings.iter().filter(|(at, _)| expects.period().contains(at));
-            within.map(|(_, alert)| alert).filter(|alert| alert.key.topic.code() == code)
+            recording
+                .warnings
+                .iter()
+                .filter(|(at, _)| expectation.period().contains(at))
+                .map(|(_, alert)| alert)
+                .filter(|alert| alert.key.topic.code() == code)
         };
         if sent().next().is_none() {
             missing.push(format!("no warning {code} was sent"));
             continue;
         }
-        let untold =
-            expects.of.iter().filter(|subject| !sent().any(|alert| is_about(&alert.key, subject)));
+
+        let untold = expectation
+            .of
+            .iter()
+            .filter(|subject| !sent().any(|alert| is_about(&alert.key, subject)));
         missing.extend(untold.map(|subject| format!("no warning {code} was about {subject}")));
     }
+
     let counts = |at: &Duration, key: &AlertKey, subject: &Subject| {
-        expects.period().contains(at) && is_about(key, subject)
+        expectation.period().contains(at) && is_about(key, subject)
     };
-    for subject in &expects.warned_of {
+    for subject in &expectation.warned_of {
         // That a host was found on or will go off says nothing about a problem.
-        let mut problems = record.warnings.iter().filter(|(_, alert)| {
-            !matches!(alert.key.topic, AlertTopic::FoundOn | AlertTopic::Sleeps)
-        });
-        if !problems.any(|(at, alert)| counts(at, &alert.key, subject)) {
+        let was_warned = recording
+            .warnings
+            .iter()
+            .filter(|(_, alert)| {
+                !matches!(alert.key.topic, AlertTopic::FoundOn | AlertTopic::Sleeps)
+            })
+            .any(|(at, alert)| counts(at, &alert.key, subject));
+        if !was_warned {
             missing.push(format!("no warning about {subject} was sent"));
         }
     }
-    let ended = |subject: &Subject| record.ended.iter().find(|(at, key)| counts(at, key, subject));
-    for subject in expects.over.iter().filter(|subject| ended(subject).is_none()) {
+
+    let ended =
+        |subject: &Subject| recording.ended.iter().find(|(at, key)| counts(at, key, subject));
+    for subject in expectation.over.iter().filter(|subject| ended(subject).is_none()) {
         missing.push(format!("no warning about {subject} was declared over"));
     }
-    for (_, key) in expects.not_over.iter().filter_map(ended) {
+    for (_, key) in expectation.not_over.iter().filter_map(ended) {
         missing.push(format!("the warning {} was declared over", key.topic.code()));
     }
     missing
@@ -52,16 +66,18 @@ pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> 
 
 /// The warnings that a story without faults sent and does not expect, each with the line that would
 /// expect it. Every story is a first start, so the hosts that were found on are left out.
-pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
+pub fn unexpected_warnings(story: &Story, recording: &Recording) -> Vec<String> {
     if injects_faults(story) {
         return Vec::new();
     }
+
     let mut unexpected = BTreeMap::new();
-    for (at, alert) in &record.warnings {
-        let expected = story.expects.iter().any(|expects| allows(expects, *at, alert));
+    for (at, alert) in &recording.warnings {
+        let expected = story.expects.iter().any(|expectation| allows(expectation, *at, alert));
         if expected || alert.key.topic == AlertTopic::FoundOn {
             continue;
         }
+
         let subject = alert.key.guest.as_ref().or(alert.key.host.as_ref());
         let of = subject.map_or(String::new(), |subject| format!(", of: [{subject}]"));
         let line = format!("  - {{ warned: [{}]{of} }}", alert.key.topic.code());
@@ -77,21 +93,23 @@ pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
 }
 
 /// The uses of `told` that cannot fail, because the notice at the first start names their host.
-pub fn vacuous_expectations(story: &Story, record: &Recording) -> Vec<String> {
+pub fn vacuous_expectations(story: &Story, recording: &Recording) -> Vec<String> {
     let was_found_on = |subject: &Subject| {
-        let mut keys = record.warnings.iter().map(|(_, alert)| &alert.key);
-        keys.any(|key| key.topic == AlertTopic::FoundOn && is_about(key, subject))
+        recording.warnings.iter().any(|(_, alert)| {
+            alert.key.topic == AlertTopic::FoundOn && is_about(&alert.key, subject)
+        })
     };
-    let vacuous = story.expects.iter().filter(|expects| {
-        let mut subjects = expects.states.iter().map(|state| state.subject());
-        let is_excused = expects.or_told && subjects.any(|subject| was_found_on(&subject));
-        is_excused || expects.told.iter().any(was_found_on)
+
+    let vacuous = story.expects.iter().filter(|expectation| {
+        let is_excused = expectation.or_told
+            && expectation.states.iter().any(|state| was_found_on(&state.subject()));
+        is_excused || expectation.told.iter().any(was_found_on)
     });
-    let describe = |expects: &Expectation| {
+    let describe = |expectation: &Expectation| {
         format!(
             "`{}` cannot fail, because the notice at the first start names that host. Expect a \
              code with `shown` or `warned` instead.",
-            expects.shown(&story.times)
+            expectation.shown(&story.times)
         )
     };
     vacuous.map(describe).collect()
@@ -105,21 +123,24 @@ fn is_about(key: &AlertKey, subject: &Subject) -> bool {
 }
 
 /// Whether an expectation names this warning, counts it, or says that its owner is told of it.
-fn allows(expects: &Expectation, at: Duration, alert: &Alert) -> bool {
+fn allows(expectation: &Expectation, at: Duration, alert: &Alert) -> bool {
     let concerns = |subject: &Subject| is_about(&alert.key, subject);
-    if expects.told.iter().any(concerns) {
+    if expectation.told.iter().any(concerns) {
         return true;
     }
-    if !expects.period().contains(&at) {
+    if !expectation.period().contains(&at) {
         return false;
     }
-    if expects.warned_of.iter().any(concerns) {
+    if expectation.warned_of.iter().any(concerns) {
         return true;
     }
-    let is_named = expects.warned.iter().any(|code| code == alert.key.topic.code());
-    let mut limits = expects.at_most.iter();
-    let is_counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
-    let is_in_scope = expects.of.is_empty() || expects.of.iter().any(concerns);
+
+    let is_named = expectation.warned.iter().any(|code| code == alert.key.topic.code());
+    let is_counted = expectation
+        .at_most
+        .iter()
+        .any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
+    let is_in_scope = expectation.of.is_empty() || expectation.of.iter().any(concerns);
     (is_named || is_counted) && is_in_scope
 }
 
@@ -131,10 +152,11 @@ fn injects_faults(story: &Story) -> bool {
         matches!(event, ScenarioEvent::Signal(_, None))
             || matches!(event, ScenarioEvent::Policy(policy) if refused(policy))
     };
-    let home = story.home();
-    refused(&home.policy)
-        || home.signals.values().any(Option::is_none)
-        || home.events.iter().any(fails)
+
+    let scenario = story.home();
+    refused(&scenario.policy)
+        || scenario.signals.values().any(Option::is_none)
+        || scenario.events.iter().any(fails)
         || !story.home_events().all(is_ordinary)
 }
 

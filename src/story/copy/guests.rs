@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spot_model::{
-    Answer, GuestFacts, GuestKind, HostName, LocalVolume, Observation, ObservedGuest, Question,
-    RunState, Vmid, VolumeKind,
+    Answer, GuestFacts, GuestKind, LocalVolume, Observation, ObservedGuest, Question, RunState,
+    Vmid, VolumeKind,
 };
 use spot_planner::ledger::{Ledger, StopCause};
 
@@ -29,6 +29,7 @@ pub(super) fn guest(
         (RunState::Running | RunState::Other(_), _) => "running",
     };
     let tags: Vec<String> = observed.tags.iter().map(|tag| names(NameKind::Tag, tag)).collect();
+
     let mut guest = json!({
         "vmid": vmid, "kind": observed.kind, "host": names(NameKind::Host, observed.host.as_str()),
         "state": state, "tags": tags, "template": observed.template,
@@ -45,6 +46,7 @@ pub(super) fn guest(
     if let Some(cpu) = observed.cpu {
         guest["cores"] = cpu.cores.max(1).into();
     }
+
     if let Some(facts) = seen.guest_facts(vmid) {
         add_volumes(&mut guest, seen, vmid, observed.kind, facts, names);
         add_devices(&mut guest, observed.kind, facts, names);
@@ -53,14 +55,19 @@ pub(super) fn guest(
         {
             guest["config"][format!("net{number}")] = format!("bridge={bridge}").into();
         }
+
         guest["onboot"] = facts.onboot.into();
         guest["startup"] = json!({
             "order": facts.startup_order, "up": facts.startup_seconds, "down": facts.shutdown_seconds,
         });
-        let replicas = facts.replicated_to.iter().filter(|host| seen.knows(host));
-        guest["replicated_to"] =
-            replicas.map(|host| names(NameKind::Host, host.as_str())).collect();
+        guest["replicated_to"] = facts
+            .replicated_to
+            .iter()
+            .filter(|host| seen.knows(host))
+            .map(|host| names(NameKind::Host, host.as_str()))
+            .collect();
     }
+
     if let Some(state) = &observed.ha {
         let is_kept_off = is_word(state) && ["stopped", "disabled", "ignored"].contains(&&**state);
         let state = if is_kept_off { state.as_str() } else { "started" };
@@ -82,6 +89,7 @@ fn add_volumes(
     let listed = |name: &str| {
         seen.storages.iter().find(|storage| storage.name == name && seen.knows(&storage.host))
     };
+
     let mut disks = Vec::new();
     let further = if kind == GuestKind::Vm { "scsi" } else { "mp" };
     for (volume, number) in facts.local.iter().zip(FIRST_EXTRA_NUMBER..) {
@@ -96,6 +104,7 @@ fn add_volumes(
             }
             continue;
         };
+
         let name = format!("vm-{vmid}-disk-{number}");
         let (key, name) = match purpose {
             _ if linked => (format!("{further}{number}"), format!("base-1-disk-0/{name}")),
@@ -112,6 +121,7 @@ fn add_volumes(
         };
         guest["config"][key] = format!("{storage}:{name}").into();
     }
+
     let shared =
         facts.needed.iter().filter(|name| listed(name).is_some_and(|storage| storage.shared));
     disks.extend(shared.map(|name| json!({ "storage": names(NameKind::Storage, name) })));
@@ -132,6 +142,7 @@ fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &m
         }
     }
     guest["hostpci"] = cards.into();
+
     if let Some(cpu) = &facts.cpu {
         // The name of a custom CPU type is private, so the copy has `host`, which restricts
         // migrations in the same way.
@@ -167,9 +178,14 @@ fn add_ha_rule(
 ) {
     let Some(Answer::HaStatus(status)) = seen.last_answer(&Question::HaStatus) else { return };
     let Some(place) = status.places.get(&format!("{kind}:{vmid}")) else { return };
-    let known = place.hosts.iter().filter(|(host, _)| seen.knows(host));
-    let named = |(host, rank): (&HostName, &u32)| (names(NameKind::Host, host.as_str()), *rank);
-    guest["ha_likes"] = json!(known.map(named).collect::<BTreeMap<_, _>>());
+
+    let ranks: BTreeMap<_, _> = place
+        .hosts
+        .iter()
+        .filter(|(host, _)| seen.knows(host))
+        .map(|(host, rank)| (names(NameKind::Host, host.as_str()), *rank))
+        .collect();
+    guest["ha_likes"] = json!(ranks);
     guest["ha_strict"] = place.strict.into();
     guest["ha_stays"] = (!place.failback).into();
 }

@@ -37,8 +37,11 @@ pub fn further_bridges<'a>(
     bridges: impl IntoIterator<Item = &'a String>,
     names: &mut Names<'_>,
 ) -> Vec<String> {
-    let further = bridges.into_iter().filter(|bridge| *bridge != USUAL_BRIDGE);
-    further.map(|bridge| names(NameKind::Bridge, bridge)).collect()
+    bridges
+        .into_iter()
+        .filter(|bridge| *bridge != USUAL_BRIDGE)
+        .map(|bridge| names(NameKind::Bridge, bridge))
+        .collect()
 }
 
 /// Whether `text` is a keyword of `spot` or PVE: lower case, short.

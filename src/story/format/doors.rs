@@ -18,6 +18,7 @@ impl StoryDraft {
     pub(super) fn door(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Door> {
         let help = "write `{ guest: 200, idle: 20m }`, or a `host`";
         let fields = reader.fields(at, &KEYS)?;
+
         let behind = match fields.get(reader, "guest") {
             Some(at) => {
                 let word = reader.word(&at, help)?;
@@ -38,6 +39,7 @@ impl StoryDraft {
                 DoorTarget::Host(host)
             }
         };
+
         let idle = fields.need(reader, "idle", help)?;
         let mut door = Door::new(behind, reader.positive_duration(&idle)?);
         door.own_address = reading::own_address(reader, |key| fields.given(key))?;
@@ -56,10 +58,12 @@ impl StoryDraft {
         if !matches!(at.node.value, Value::Map(_)) {
             return Some(ScenarioEvent::Visit(self.door_name(reader, at)?));
         }
+
         let help = "write `{ name: films, from: 192.168.1.7 }`";
         let fields = reader.fields(at, &["name", "from", "port", "mounted"])?;
         let name = fields.need(reader, "name", help)?;
         let name = self.door_name(reader, &name)?;
+
         let from = fields.need(reader, "from", help)?;
         let client: IpAddr =
             parsed(reader, &from, "write an IP address", |text| text.parse().ok())?;
@@ -68,6 +72,7 @@ impl StoryDraft {
             let ports = parsed(reader, &at, "write a port such as 27015/udp", PortRange::parse)?;
             caller = Caller { client, port: Some(ports.first_port()) };
         }
+
         let Some(mounted) = fields.get(reader, "mounted") else {
             return Some(ScenarioEvent::Call(name, caller));
         };

@@ -49,7 +49,7 @@ impl CommandOptions {
     fn read(
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
     ) -> Option<CommandOptions> {
         let by = match fields.get(reader, "by") {
             Some(at) => reader.word(&at, "write who asks")?.to_owned(),
@@ -63,15 +63,17 @@ impl CommandOptions {
             Some(at) => Some(reader.positive_duration(&at)?.as_secs()),
             None => None,
         };
+
         let mut instant = |key| match fields.get(reader, key) {
             Some(at) => {
-                let after = reader.value(&at, times::FORM, |text| times.after(text))?;
-                Some(Some(times.begins + after))
+                let after = reader.value(&at, times::FORM, |text| calendar.after(text))?;
+                Some(Some(calendar.begins + after))
             }
             None => Some(None),
         };
         let from = instant("from")?;
         let until = instant("until")?;
+
         let because = match fields.get(reader, "because") {
             Some(at) => Some(reader.word(&at, "write what for")?.to_owned()),
             None => None,
@@ -85,12 +87,13 @@ impl StoryDraft {
         &mut self,
         reader: &mut Reader<'_>,
         at: &Located<'_>,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
         lasts: Duration,
     ) -> Option<()> {
         let fields = reader.open_fields(at)?;
         let when = fields.need(reader, "at", times::FORM)?;
-        let after = moment(reader, &when, times, lasts)?;
+        let after = moment(reader, &when, calendar, lasts)?;
+
         let happens: Vec<(&str, Located<'_>)> =
             fields.all().filter(|(key, _)| *key != "at" && !OPTIONS.contains(key)).collect();
         let [(what, at)] = &happens[..] else {
@@ -99,9 +102,11 @@ impl StoryDraft {
             reader.error(&fields.place(), message, help);
             return None;
         };
+
         if COMMANDS.contains(what) {
-            return self.command(reader, &fields, what, at, after, times);
+            return self.command(reader, &fields, what, at, after, calendar);
         }
+
         for (key, at) in fields.all().filter(|(key, _)| OPTIONS.contains(key)) {
             let help = format!("it stands beside {}", either(COMMANDS));
             reader.error(
@@ -110,10 +115,11 @@ impl StoryDraft {
                 help,
             );
         }
+
         match *what {
             "policy" => self.policy_event(reader, at, after)?,
             "door" => self.events.push((after, self.door_event(reader, at)?)),
-            "signal" => self.signal(reader, at, after, lasts, times)?,
+            "signal" => self.signal(reader, at, after, lasts, calendar)?,
             "hook_fails" => self.hook_fails(reader, at, after)?,
             "hook_works" => self.hook_works(reader, at, after)?,
             "service_down" => {
@@ -122,8 +128,8 @@ impl StoryDraft {
             }
             "spot_loses_power" => {
                 let lasting = reader.positive_duration(at)?;
-                let boots = move |stage: &Simulation| {
-                    stage.booted.set(Some(stage.clock.now().monotonic + lasting));
+                let boots = move |simulation: &Simulation| {
+                    simulation.booted.set(Some(simulation.clock.now().monotonic + lasting));
                 };
                 self.events.push((after, ScenarioEvent::Custom(Rc::new(boots))));
                 self.events.push((after, ScenarioEvent::Down { lasting }));
@@ -146,6 +152,7 @@ impl StoryDraft {
             reader.error(&at.place(), "a policy is a mapping", help);
             return None;
         };
+
         self.policy.extend(changes.clone());
         let update = self.current_policy(reader, at);
         self.events.push((after, ScenarioEvent::Policy(update)));
@@ -192,6 +199,7 @@ impl StoryDraft {
             reader.error(&at.key_place(), message, help);
             return None;
         }
+
         let value = to_json(at.node);
         let mut line = Map::new();
         line.insert(what.to_owned(), value.clone());
@@ -203,6 +211,7 @@ impl StoryDraft {
                 return None;
             }
         };
+
         self.check_hosts_of(reader, what, at, &event)?;
         if let spot_sim::Event::Load(load) = &event
             && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
@@ -210,12 +219,14 @@ impl StoryDraft {
             reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
             return None;
         }
+
         if let spot_sim::Event::AddNode { host, .. } = &event {
             self.hosts.insert(host.to_string());
         }
         if let spot_sim::Event::CreateGuest(guest) = &event {
             self.guests.insert(guest.vmid);
         }
+
         // A bare number is a guest, as in `stop_guest: 130`.
         let guest = match &value {
             Value::Number(number) if what != "expected_votes" => number.as_u64(),
@@ -224,6 +235,7 @@ impl StoryDraft {
         if let Some(guest) = guest {
             self.guest(reader, at, &guest.to_string())?;
         }
+
         if let spot_sim::Event::Knock(_) = &event {
             // A wake-up packet triggers a turn at once.
             self.events.push((after, ScenarioEvent::Custom(Rc::new(|_| ()))));
@@ -239,10 +251,11 @@ impl StoryDraft {
         verb: &str,
         at: &Located<'_>,
         after: Duration,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
     ) -> Option<()> {
         let CommandOptions { by, confirmed, for_seconds, from, until, because } =
-            CommandOptions::read(reader, fields, times)?;
+            CommandOptions::read(reader, fields, calendar)?;
+
         let mut hosts = Vec::new();
         let mut guest = None;
         for subject in reader.list_or_one(at, "write a host or a list of hosts")? {
@@ -253,6 +266,7 @@ impl StoryDraft {
                 hosts.push(self.host_of_command(reader, &subject)?);
             }
         }
+
         let commands = match verb {
             "up" => {
                 let alone = false;
@@ -272,12 +286,12 @@ impl StoryDraft {
             }],
             _ => hosts.into_iter().map(|host| host_command(verb, host, from)).collect(),
         };
-        let events = commands.into_iter().map(|ask| ScenarioEvent::Command {
-            ask,
-            by: by.clone(),
-            confirmed,
-        });
-        self.events.extend(events.map(|event| (after, event)));
+
+        self.events.extend(
+            commands
+                .into_iter()
+                .map(|ask| (after, ScenarioEvent::Command { ask, by: by.clone(), confirmed })),
+        );
         Some(())
     }
 }

@@ -38,43 +38,47 @@ impl StoryDraft {
         &self,
         reader: &mut Reader<'_>,
         at: &Located<'_>,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
         lasts: Duration,
     ) -> Option<Expectation> {
         let fields = reader.fields(at, KEYS)?;
-        let mut expects = Expectation::default();
-        read_period(reader, &fields, times, lasts, &mut expects)?;
-        expects.states = self.expected_states(reader, &fields)?;
-        expects.told = self.subjects(reader, &fields, "told");
-        expects.of = self.subjects(reader, &fields, "of").into_iter().collect();
+        let mut expectation = Expectation::default();
+        read_period(reader, &fields, calendar, lasts, &mut expectation)?;
+        expectation.states = self.expected_states(reader, &fields)?;
+        expectation.told = self.subjects(reader, &fields, "told");
+        expectation.of = self.subjects(reader, &fields, "of").into_iter().collect();
+
         for at in self.listed(reader, &fields, "shown") {
             let code =
                 reader.word(&at, "write a code of `spot status --json`, such as guest_stays");
-            expects.shown_codes.extend(code.map(str::to_owned));
+            expectation.shown_codes.extend(code.map(str::to_owned));
         }
         if fields.has("shown") && !fields.has("of") {
             let help = "name the host or guest, such as `of: [host2]`";
             reader.error(&fields.place(), "`shown` needs `of`", help);
         }
+
         if let Some(at) = fields.get(reader, "or") {
-            expects.or_told = reader.one_of(&at, &[("told", true)])?;
+            expectation.or_told = reader.one_of(&at, &[("told", true)])?;
         }
         if let Some(at) = fields.get(reader, "at_most") {
-            expects.at_most = limits(reader, &at)?;
+            expectation.at_most = limits(reader, &at)?;
         }
-        self.totals(reader, &fields, &mut expects);
+        self.totals(reader, &fields, &mut expectation);
+
         if let Some(at) = fields.get(reader, "hooks") {
             if fields.has("at") {
                 let help = "write `from:` and `until:` in place of `at:`";
                 reader.error(&at.key_place(), "`hooks` are judged over a time that lasts", help);
             }
-            expects.hooks = Some(self.expected_hooks(reader, &at)?);
+            expectation.hooks = Some(self.expected_hooks(reader, &at)?);
         }
-        if expects.is_empty() {
+
+        if expectation.is_empty() {
             let help = "write what must hold, such as `off: [host2]`";
             reader.error(&fields.place(), "this expects nothing", help);
         }
-        Some(expects)
+        Some(expectation)
     }
 
     /// Reads `on`, `off`, `running`, `stopped` and `saved`.
@@ -90,6 +94,7 @@ impl StoryDraft {
         for at in self.listed(reader, fields, "off") {
             states.extend(self.host(reader, &at).map(ExpectedState::Off));
         }
+
         match fields.get(reader, "running") {
             // `running: { 130: host2 }`
             Some(at) if matches!(at.node.value, yaml::Value::Map(_)) => {
@@ -108,6 +113,7 @@ impl StoryDraft {
             }
             None => {}
         }
+
         let stopped = self.guests_at(reader, fields, "stopped");
         states.extend(stopped.into_iter().map(ExpectedState::Stopped));
         let saved = self.guests_at(reader, fields, "saved");
@@ -120,31 +126,33 @@ impl StoryDraft {
 fn read_period(
     reader: &mut Reader<'_>,
     fields: &Fields<'_>,
-    times: &StoryCalendar,
+    calendar: &StoryCalendar,
     lasts: Duration,
-    expects: &mut Expectation,
+    expectation: &mut Expectation,
 ) -> Option<()> {
     let moment_of =
         |reader: &mut Reader<'_>, key: &str, otherwise: Duration| match fields.get(reader, key) {
-            Some(at) => moment(reader, &at, times, lasts),
+            Some(at) => moment(reader, &at, calendar, lasts),
             None => Some(otherwise),
         };
+
     let is_moment = fields.has("at");
     if is_moment {
-        expects.from = moment_of(reader, "at", Duration::ZERO)?;
-        expects.until = expects.from;
+        expectation.from = moment_of(reader, "at", Duration::ZERO)?;
+        expectation.until = expectation.from;
         for key in ["from", "until"].iter().filter(|key| fields.has(key)) {
             let help = "write a moment (`at`) or a time that lasts (`from`, `until`)";
             reader.error(&fields.place(), format!("`at` and `{key}` stand together"), help);
         }
     } else {
-        expects.from = moment_of(reader, "from", Duration::ZERO)?;
-        expects.until = moment_of(reader, "until", lasts)?;
-        if expects.until < expects.from {
+        expectation.from = moment_of(reader, "from", Duration::ZERO)?;
+        expectation.until = moment_of(reader, "until", lasts)?;
+        if expectation.until < expectation.from {
             let help = "write a moment of the second week as `Mon 07:30 +1w`";
             reader.error(&fields.place(), "this ends before it begins", help);
         }
     }
+
     for key in ["told", "shown", "or"].iter().filter(|key| !is_moment && fields.has(key)) {
         let help = "write `at:` a moment";
         reader.error(&fields.place(), format!("`{key}` is judged at a moment"), help);
@@ -157,6 +165,7 @@ fn limits(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Vec<(CountedEvent
     let mut limits = Vec::new();
     let words: Vec<&str> = COUNTS.iter().map(|(word, _)| *word).collect();
     let counts = reader.fields(at, &words)?;
+
     for (word, count) in COUNTS {
         if let Some(at) = counts.get(reader, word) {
             let most =

@@ -41,6 +41,7 @@ impl StoryDraft {
         let hook = self.hook(reader, &hook)?;
         let output = fields.need(reader, "output", help)?;
         let output = reader.word(&output, help)?.to_owned();
+
         self.change_hooks(after, move |played| {
             played.failing.insert(hook.clone(), output.clone());
         });
@@ -79,8 +80,9 @@ impl StoryDraft {
     }
 
     fn change_hooks(&mut self, after: Duration, change: impl Fn(&mut PlayedHooks) + 'static) {
-        let event =
-            ScenarioEvent::Custom(Rc::new(move |stage| change(&mut stage.host_hooks.borrow_mut())));
+        let event = ScenarioEvent::Custom(Rc::new(move |simulation| {
+            change(&mut simulation.host_hooks.borrow_mut())
+        }));
         self.events.push((after, event));
     }
 }
@@ -93,6 +95,7 @@ fn played_hook(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<PlayedHook> 
     };
     let takes = length("takes", USUALLY_TAKES)?;
     let within = length("within", USUAL_LIMIT)?;
+
     let Some(at) = fields.get(reader, "does") else {
         return Some(PlayedHook { takes, within, does: None });
     };

@@ -14,8 +14,10 @@ impl StoryDraft {
         fields: &Fields<'n>,
         key: &str,
     ) -> Vec<Located<'n>> {
-        let at = fields.get(reader, key);
-        at.and_then(|at| reader.list_or_one(&at, "write a list")).unwrap_or_default()
+        fields
+            .get(reader, key)
+            .and_then(|at| reader.list_or_one(&at, "write a list"))
+            .unwrap_or_default()
     }
 
     pub(super) fn guests_at(

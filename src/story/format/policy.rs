@@ -44,6 +44,7 @@ impl StoryDraft {
         let name = format!("policy-{}", self.policies);
         let text = Value::Object(with_proven_wakes(self.policy.clone())).to_string();
         let reading = text::read(&[PolicyFile { name: name.clone(), text }]);
+
         let refused = reading.faults.into_iter().find(|fault| fault.severity == Severity::Error);
         match (reading.policy, refused) {
             (Some(policy), _) => {
@@ -77,6 +78,7 @@ fn place_of(at: &Located<'_>, path: &str) -> Position {
         }),
         yaml::Value::Scalar { .. } | yaml::Value::Refused => None,
     };
+
     match next {
         Some((node, step, key, rest)) => {
             place_of(&Located { node, path: format!("{}{step}", at.path), key }, rest)

@@ -22,7 +22,7 @@ impl StoryDraft {
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
         bundled: Option<&BundledHome>,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
     ) -> (Mode, Here) {
         let mut mode = Mode::Act;
         let default_place = match self.hosts.first() {
@@ -33,14 +33,16 @@ impl StoryDraft {
         if let Some(bundled) = bundled {
             self.doors.clone_from(&bundled.doors);
             for asked in self.doors.values_mut().filter_map(|door| door.asked.as_mut()) {
-                *asked += times.begins.duration_since(bundled.at);
+                *asked += calendar.begins.duration_since(bundled.at);
             }
         }
+
         let settings = fields.get(reader, "settings");
         let known = ["mode", "here", "doors", "signals", "ways", "hooks"];
         let Some(fields) = settings.and_then(|at| reader.fields(&at, &known)) else {
             return (mode, here);
         };
+
         if let Some(at) = fields.get(reader, "mode") {
             let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
             mode = reader.one_of(&at, &modes).unwrap_or(mode);
@@ -48,6 +50,7 @@ impl StoryDraft {
         if let Some(at) = fields.get(reader, "here") {
             here = self.here(reader, &at).unwrap_or(here);
         }
+
         if let Some(at) = fields.get(reader, "doors")
             && let Some(doors) = reader.open_fields(&at)
         {
@@ -62,10 +65,11 @@ impl StoryDraft {
         if let Some(at) = fields.get(reader, "signals")
             && let Some(signals) = reader.open_fields(&at)
         {
-            let first =
-                |(name, at): (&str, Located<'_>)| (name.to_owned(), values(reader, &at, times));
-            self.signals.extend(signals.all().map(first));
+            self.signals.extend(
+                signals.all().map(|(name, at)| (name.to_owned(), values(reader, &at, calendar))),
+            );
         }
+
         (mode, here)
     }
 
@@ -90,7 +94,7 @@ impl StoryDraft {
         at: &Located<'_>,
         after: Duration,
         lasts: Duration,
-        times: &StoryCalendar,
+        calendar: &StoryCalendar,
     ) -> Option<()> {
         for (name, at) in reader.open_fields(at)?.all() {
             if !self.signals.contains_key(name) {
@@ -98,21 +102,22 @@ impl StoryDraft {
                 reader.error(&at.key_place(), format!("this home has no signal `{name}`"), help);
                 return None;
             }
+
             // The new values replace all later ones.
             let is_for_this_signal =
                 |event: &_| matches!(event, ScenarioEvent::Signal(signal, _) if signal == name);
             self.events.retain(|(at, event)| *at < after || !is_for_this_signal(event));
+
             let values: Vec<Option<SignalValues>> = match to_json(at.node) {
                 Value::Array(all) => {
                     all.iter().map(|value| single_value(value).map(SignalValues::One)).collect()
                 }
-                _ => vec![values(reader, &at, times)],
+                _ => vec![values(reader, &at, calendar)],
             };
             let cycles_for =
                 if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
             let minutes = cycles_for.as_secs() / VALUE_CHANGE_INTERVAL.as_secs();
-            let values = (0..=minutes).zip(values.iter().cycle());
-            self.events.extend(values.map(|(minute, value)| {
+            self.events.extend((0..=minutes).zip(values.iter().cycle()).map(|(minute, value)| {
                 let at = after + Duration::from_secs(VALUE_CHANGE_INTERVAL.as_secs() * minute);
                 (at, ScenarioEvent::Signal(name.to_owned(), value.clone()))
             }));
@@ -126,7 +131,7 @@ impl StoryDraft {
 fn values(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    times: &StoryCalendar,
+    calendar: &StoryCalendar,
 ) -> Option<SignalValues> {
     let Value::Object(given) = to_json(at.node) else {
         return single_value(&to_json(at.node)).map(SignalValues::One);
@@ -135,17 +140,20 @@ fn values(
     if given.contains_key("url") || given.contains_key("nut") {
         return None;
     }
-    let price = |(time, value): (&String, &Value)| Some((times.after(time).ok()?, value.as_f64()?));
+
+    let price =
+        |(time, value): (&String, &Value)| Some((calendar.after(time).ok()?, value.as_f64()?));
     let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
         let help = "write times and numbers: `{ \"Mon 22:00\": 0.30, \"Tue 01:00\": 0.10 }`";
         reader.error(&at.place(), "this is not a list of prices", help);
         return None;
     };
+
     prices.sort_by_key(|(after, _)| *after);
     let ends = prices.iter().skip(1).map(|(after, _)| Some(*after)).chain([None]);
     let period = |((from, value), until): (&(Duration, f64), Option<Duration>)| {
         let until = until.unwrap_or(*from + Duration::from_hours(24));
-        Period { from: times.begins + *from, until: times.begins + until, value: *value }
+        Period { from: calendar.begins + *from, until: calendar.begins + until, value: *value }
     };
     Some(SignalValues::List(prices.iter().zip(ends).map(period).collect()))
 }

@@ -11,19 +11,21 @@ impl StoryDraft {
         &self,
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        expects: &mut Expectation,
+        expectation: &mut Expectation,
     ) {
-        expects.backed_up = self.guests_at(reader, fields, "backed_up");
+        expectation.backed_up = self.guests_at(reader, fields, "backed_up");
+
         for at in self.listed(reader, fields, "warned") {
             let code = reader.word(&at, "write the code of a warning, such as `goes_off`");
-            expects.warned.extend(code.map(str::to_owned));
+            expectation.warned.extend(code.map(str::to_owned));
         }
-        expects.warned_of = self.subjects(reader, fields, "warned_of");
-        expects.over = self.subjects(reader, fields, "over");
-        expects.not_over = self.subjects(reader, fields, "not_over");
+        expectation.warned_of = self.subjects(reader, fields, "warned_of");
+        expectation.over = self.subjects(reader, fields, "over");
+        expectation.not_over = self.subjects(reader, fields, "not_over");
+
         let hosts = fields.get(reader, "on_for").and_then(|at| reader.open_fields(&at));
         for (host, at) in hosts.iter().flat_map(Fields::all) {
-            expects.on_for.extend(self.time_on(reader, host, &at));
+            expectation.on_for.extend(self.time_on(reader, host, &at));
         }
     }
 
@@ -32,11 +34,13 @@ impl StoryDraft {
             self.unknown_host(reader, at, host);
             return None;
         }
+
         let limits = reader.fields(at, &["at_least", "at_most"])?;
         if limits.is_empty() {
             let help = "write `{ at_least: 9h, at_most: 11h }`, or one of the two";
             reader.error(&at.place(), "this expects nothing", help);
         }
+
         let mut limit = |key| limits.get(reader, key).and_then(|at| reader.duration(&at));
         let at_least = limit("at_least");
         let at_most = limit("at_most");

@@ -22,8 +22,8 @@ use crate::machines::with_machines;
 impl Simulation {
     pub(super) fn backend<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedBackend<K> {
         let transport = ObservedTransport { inner: self.transport(), hooks: hooks.clone() };
-        let inner = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints());
-        let inner = inner.standalone(self.world().is_standalone());
+        let inner = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints())
+            .standalone(self.world().is_standalone());
         ObservedBackend {
             inner: with_machines(inner, &self.world),
             hooks: hooks.clone(),
@@ -73,11 +73,13 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
                 others.push(question.clone());
                 continue;
             };
+
             let now = self.inner.now();
             let mut world = self.world.lock().expect("nothing is played on after a panic");
             let end = self.host_hooks.borrow_mut().end_of(run, now, &mut world);
             ends.extend(end.map(|end| (question.clone(), end)));
         }
+
         let mut seen = self.inner.observe(&others).await;
         for (question, end) in ends {
             seen.answers.insert(question, end);
