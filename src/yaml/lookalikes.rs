@@ -34,16 +34,17 @@ pub struct Lookalike {
 }
 
 pub fn first(text: &str) -> Option<Lookalike> {
-    let found = |(at, character): (usize, char)| {
-        let known = LOOKALIKES.iter().find(|(characters, ..)| characters.contains(character));
-        let (name, help) = match known {
-            Some((_, name, help)) => (*name, (*help).to_owned()),
-            None => ("a wide letter", format!("type `{}`", narrow(character)?)),
-        };
-        let message = format!("this is {name}, as copied from a web page or a letter");
-        Some(Lookalike { span: at..at + character.len_utf8(), message, help })
-    };
-    text.char_indices().filter(|(_, character)| !character.is_ascii()).find_map(found)
+    text.char_indices().filter(|(_, character)| !character.is_ascii()).find_map(
+        |(at, character)| {
+            let known = LOOKALIKES.iter().find(|(characters, ..)| characters.contains(character));
+            let (name, help) = match known {
+                Some((_, name, help)) => (*name, (*help).to_owned()),
+                None => ("a wide letter", format!("type `{}`", narrow(character)?)),
+            };
+            let message = format!("this is {name}, as copied from a web page or a letter");
+            Some(Lookalike { span: at..at + character.len_utf8(), message, help })
+        },
+    )
 }
 
 /// The ASCII character for a full-width one, as used in Asian scripts.

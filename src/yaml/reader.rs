@@ -70,8 +70,11 @@ impl<'n> Fields<'n> {
 
     /// A key that may have no value, because JSON writers use `null` for omitted ones.
     pub fn given(&self, key: &str) -> Option<Located<'n>> {
-        let entry = self.entries.iter().find(|entry| entry.key == key);
-        entry.filter(|entry| !entry.node.is_nothing()).map(|entry| self.at(entry))
+        self.entries
+            .iter()
+            .find(|entry| entry.key == key)
+            .filter(|entry| !entry.node.is_nothing())
+            .map(|entry| self.at(entry))
     }
 
     /// A required key.
@@ -104,8 +107,10 @@ impl<'n> Fields<'n> {
 
     /// Every entry, whatever its key.
     pub fn all(&self) -> impl Iterator<Item = (&'n str, Located<'n>)> + '_ {
-        let named = self.entries.iter().filter(|entry| entry.key != MERGE);
-        named.map(|entry| (entry.key.as_str(), self.at(entry)))
+        self.entries
+            .iter()
+            .filter(|entry| entry.key != MERGE)
+            .map(|entry| (entry.key.as_str(), self.at(entry)))
     }
 
     /// The place of the key whose value is this mapping.
@@ -198,8 +203,10 @@ impl<'f> Reader<'f> {
     pub fn refused(&self, at: &Located<'_>) -> bool {
         let begins = at.key.start + self.bom_length;
         let ends = at.node.span.end + self.bom_length;
-        let mut errors = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
-        errors.any(|fault| begins <= fault.span.start && fault.span.start <= ends)
+        self.faults
+            .iter()
+            .filter(|fault| fault.severity == Severity::Error)
+            .any(|fault| begins <= fault.span.start && fault.span.start <= ends)
     }
 
     /// The text without its byte order mark.
@@ -223,6 +230,7 @@ impl<'f> Reader<'f> {
         let Value::Scalar { text, .. } = &at.node.value else {
             return;
         };
+
         let odd = text.chars().find(|c| !c.is_ascii_alphanumeric() && !signs.contains(*c));
         if let Some(odd) = odd {
             let odd = if odd == ' ' { "a blank".to_owned() } else { format!("`{odd}`") };
@@ -253,6 +261,7 @@ impl<'f> Reader<'f> {
             if self.without_values && span.len() > SHORTEST_SECRET {
                 help = help.replace(&brief(&self.text[span.clone()]), "…");
             }
+
             // A lookalike character may be the real cause. It can be anywhere in the line where the
             // parser stopped, or in the line before if the parser considered it unfinished.
             let line = self.text[..span.start].rfind('\n').map_or(0, |end| end + 1);
@@ -261,6 +270,7 @@ impl<'f> Reader<'f> {
                 let content = self.text[line..].lines().next()?.split(" #").next()?;
                 lookalikes::first(content).map(|odd| (line, odd))
             });
+
             match odd {
                 Some((line, Lookalike { span: odd, message, help })) => {
                     let span = line + odd.start..line + odd.end;
@@ -314,6 +324,7 @@ impl<'f> Reader<'f> {
             self.refuse_run_together(&at.place(), joined);
             return None;
         }
+
         let fields = self.open_fields(at)?;
         for entry in fields.entries {
             let known_here = known.contains(&entry.key.as_str()) || entry.key == MERGE;
@@ -336,6 +347,7 @@ impl<'f> Reader<'f> {
             self.error(place, "a comma ends a value in braces", help);
             return;
         }
+
         let message = format!("unknown key `{}`", brief(&entry.key));
         let help = match nearest(&entry.key, known.iter().copied()) {
             Some(near) => format!("did you mean `{near}`?"),
@@ -436,6 +448,7 @@ impl<'f> Reader<'f> {
     pub fn one_of<T: Copy>(&mut self, at: &Located<'_>, words: &[(&str, T)]) -> Option<T> {
         let names: Vec<&str> = words.iter().map(|(word, _)| *word).collect();
         let word = self.word(at, &format!("write {}", either(&names)))?;
+
         let plain = word.trim().to_lowercase().replace(['_', ' '], "-");
         let fits = |name: &str| name == word || name == plain;
         let found = words.iter().find(|(name, _)| fits(name)).map(|(_, value)| *value);
@@ -476,12 +489,15 @@ fn run_together<'w>(word: &'w str, known: &[&str]) -> Option<RunTogether<'w>> {
 }
 
 fn items<'n>(at: &Located<'n>, nodes: &'n [Node]) -> Vec<Located<'n>> {
-    let item = |(index, node): (usize, &'n Node)| Located {
-        node,
-        path: format!("{}[{index}]", at.path),
-        key: node.span.clone(),
-    };
-    nodes.iter().enumerate().map(item).collect()
+    nodes
+        .iter()
+        .enumerate()
+        .map(|(index, node)| Located {
+            node,
+            path: format!("{}[{index}]", at.path),
+            key: node.span.clone(),
+        })
+        .collect()
 }
 
 /// Byte positions at which lines begin, for all line breaks that YAML allows.
@@ -533,6 +549,7 @@ pub fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&
     if word.is_empty() || word.chars().count() > LONGEST {
         return None;
     }
+
     let lower = word.to_lowercase();
     // `host4` is not a misspelt `host1`.
     let letters = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "");
@@ -540,13 +557,14 @@ pub fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&
         let name = name.to_lowercase();
         name != lower && letters(&name) == letters(&lower)
     };
-    let names =
-        names.filter(|name| name.chars().count() <= LONGEST && !differs_only_in_digits(name));
-    let near = names.map(|name| {
-        let limit = (name.chars().count().min(lower.chars().count()) / 3).max(1);
-        (strsim::osa_distance(&lower, &name.to_lowercase()), limit, name)
-    });
-    near.filter(|(distance, limit, _)| distance <= limit)
+
+    names
+        .filter(|name| name.chars().count() <= LONGEST && !differs_only_in_digits(name))
+        .map(|name| {
+            let limit = (name.chars().count().min(lower.chars().count()) / 3).max(1);
+            (strsim::osa_distance(&lower, &name.to_lowercase()), limit, name)
+        })
+        .filter(|(distance, limit, _)| distance <= limit)
         .min_by_key(|(distance, _, _)| *distance)
         .map(|(_, _, name)| name)
 }

@@ -30,10 +30,12 @@ const DURATION_FORM: &str = "write a number with its unit, such as `90s`, `10m`,
 pub fn duration(text: &str) -> Result<Duration, ValueError> {
     /// More digits than ten years in seconds.
     const MOST_DIGITS: usize = 9;
+
     let short = brief(text);
     let normalised = text.trim().trim_end_matches('.').to_lowercase().replace(" and ", " ");
     let not_a_duration = || fault(format!("`{short}` is not a duration"), DURATION_FORM);
     let too_long = || fault(format!("`{short}` is too long: at most ten years"), DURATION_FORM);
+
     if normalised.starts_with('-') {
         return fault(format!("`{short}` is negative"), DURATION_FORM);
     }
@@ -57,9 +59,12 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
     if normalised.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > MOST_DIGITS) {
         return too_long();
     }
+
     let whole_days = jiff::SpanRelativeTo::days_are_24_hours();
-    let span = with_small_units(normalised).parse::<jiff::Span>();
-    let length = span.and_then(|span| span.to_duration(whole_days)).map(Duration::try_from);
+    let length = with_small_units(normalised)
+        .parse::<jiff::Span>()
+        .and_then(|span| span.to_duration(whole_days))
+        .map(Duration::try_from);
     match length {
         Ok(Ok(length)) if length.as_secs() <= LONGEST_DURATION_SECONDS => Ok(length),
         Ok(Ok(_)) => too_long(),
@@ -74,6 +79,7 @@ fn with_small_units(text: String) -> String {
     if text.rsplit_once('h').is_some_and(|(_, minutes)| digits(minutes.trim())) {
         return text + "m";
     }
+
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ',');
     let (number, hours) = match unit.trim() {
         "d" | "day" | "days" => (&text[..text.len() - unit.len()], 24.0),
@@ -105,6 +111,7 @@ pub fn time_of_day(text: &str) -> Option<Time> {
         .iter()
         .find_map(|(word, added_hours)| Some((lower_case.strip_suffix(word)?, *added_hours)));
     let clock = am_pm.map_or(lower_case.as_str(), |(clock, _)| clock.trim_end());
+
     let mut parts = clock.split(':').map(|part| {
         let plain = (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
         if plain { part.parse::<i8>().ok() } else { None }
@@ -117,6 +124,7 @@ pub fn time_of_day(text: &str) -> Option<Time> {
         ([minute, second], _) => (*minute, *second),
         _ => return None,
     };
+
     let hour = match am_pm {
         Some((_, added_hours)) if (1..=12).contains(&hour) => hour % 12 + added_hours,
         Some(_) => return None,
@@ -151,10 +159,12 @@ pub fn whole(text: &str, first: u32, last: u32) -> Result<u32, ValueError> {
 pub fn watts(text: &str) -> Result<f64, ValueError> {
     /// More than any socket supplies.
     const MOST_WATTS: f64 = 20_000.0;
+
     let number = text.trim().trim_end_matches(['W', 'w']).trim_end();
-    let number =
-        decimal(number).filter(|text| text.bytes().all(|b| b.is_ascii_digit() || b == b'.'));
-    match number.and_then(|number| number.parse::<f64>().ok()) {
+    let watts = decimal(number)
+        .filter(|text| text.bytes().all(|b| b.is_ascii_digit() || b == b'.'))
+        .and_then(|text| text.parse::<f64>().ok());
+    match watts {
         Some(watts) if (0.0..=MOST_WATTS).contains(&watts) => Ok(watts),
         Some(_) | None => fault(
             format!("`{}` is not a power in watts", brief(text)),
@@ -183,6 +193,7 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
         "" => return fault(format!("`{}` has no unit", brief(text)), SIZE_FORM),
         _ => return not_a_size(),
     };
+
     let Some(number) = decimal(number) else {
         let message = format!("the comma in `{}` may separate thousands or decimals", brief(text));
         return fault(message, "write the number without it, or with a point");
@@ -197,6 +208,7 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
     let Ok(thousandths) = format!("{fraction:0<3}").parse::<u64>() else {
         return not_a_size();
     };
+
     let bytes = whole.checked_mul(unit).and_then(|whole| {
         // Units are at most 2^40, so this product cannot overflow.
         whole.checked_add(thousandths * unit / 1000)
@@ -218,11 +230,13 @@ fn split_number(text: &str) -> (&str, &str) {
 pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
     const FORM: &str = "write bytes or bits a second, such as `110 MiB/s` or `1 Gbit/s`";
     let not_a_bandwidth = || fault(format!("`{}` is not a bandwidth", brief(text)), FORM);
+
     let trimmed = text.trim();
     let slashed = trimmed.strip_suffix("/s").or_else(|| trimmed.strip_suffix("/sec"));
     let Some(amount) = slashed.or_else(|| trimmed.strip_suffix("ps")) else {
         return not_a_bandwidth();
     };
+
     let (number, unit) = split_number(amount.trim_end());
     let mut bits = unit.strip_suffix("bits").or_else(|| unit.strip_suffix("bit"));
     // `Mbps` always means bits; `Mb/s` is used for both.
@@ -236,6 +250,7 @@ pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
             format!("write `{number} {unit}bit/s` or `{number} {unit}B/s`"),
         );
     }
+
     let bytes = match bits {
         Some(bits) => size(&format!("{number}{bits}B")).map(|bits| bits / 8),
         None => size(amount),
@@ -274,6 +289,7 @@ mod tests {
         ] {
             assert_eq!(duration(text), Ok(Duration::from_secs(seconds)), "{text}");
         }
+
         for text in [
             "",
             "10",
@@ -307,6 +323,7 @@ mod tests {
         ] {
             assert_eq!(size(text), Ok(bytes), "{text}");
         }
+
         for text in [
             "",
             "5",
@@ -320,6 +337,7 @@ mod tests {
         ] {
             assert!(size(text).is_err(), "{text}");
         }
+
         assert_eq!(bandwidth("110 MiB/s"), Ok(110 << 20));
         for text in ["1 Gbit/s", "1 Gbps", "1000 mbps", "125 MB/s"] {
             assert_eq!(bandwidth(text), Ok(125_000_000), "{text}");
@@ -339,6 +357,7 @@ mod tests {
         ] {
             assert_eq!(time_of_day(text), Time::new(hour, minute, 0, 0).ok(), "{text}");
         }
+
         for text in ["", "8", "25:00", "8:60", "13 pm", "0 8", "8:", "1:2:3:4", "-1:00"] {
             assert_eq!(time_of_day(text), None, "{text}");
         }

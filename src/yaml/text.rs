@@ -30,6 +30,7 @@ fn join_surrogate_escapes(text: String) -> String {
         let escape = text.get(at..at + 6)?.strip_prefix("\\u")?;
         u16::from_str_radix(escape, 16).ok()
     };
+
     let mut joined = String::new();
     let mut from = 0;
     for (at, _) in text.match_indices("\\u") {
@@ -47,6 +48,7 @@ fn join_surrogate_escapes(text: String) -> String {
             from = at + 12;
         }
     }
+
     if from == 0 { text } else { joined + &text[from..] }
 }
 
@@ -62,11 +64,13 @@ fn decode(bytes: Vec<u8>) -> Result<String, EncodingError> {
         }
         Ok(text)
     };
+
     match bytes.as_slice() {
         [0xff, 0xfe, pairs @ ..] => return utf16(pairs, u16::from_le_bytes),
         [0xfe, 0xff, pairs @ ..] => return utf16(pairs, u16::from_be_bytes),
         _ => {}
     }
+
     match String::from_utf8(bytes) {
         Ok(text) => Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text)),
         Err(error) => {
@@ -88,8 +92,9 @@ mod tests {
 
     #[test]
     fn encoding_and_line_endings_do_not_matter() {
-        let units =
-            |turn: fn(u16) -> [u8; 2]| "\u{feff}ä: 🦀\n".encode_utf16().flat_map(turn).collect();
+        let units = |to_bytes: fn(u16) -> [u8; 2]| {
+            "\u{feff}ä: 🦀\n".encode_utf16().flat_map(to_bytes).collect()
+        };
         for bytes in [
             "ä: 🦀\n".as_bytes().to_vec(),
             "\u{feff}ä: 🦀\n".as_bytes().to_vec(),
@@ -98,12 +103,14 @@ mod tests {
         ] {
             assert_eq!(decoded(bytes).as_deref(), Ok("ä: 🦀\n"));
         }
+
         for (text, read) in [
             (r#"{"a": "\ud83e\udd80 \ud83e\udd80"}"#, "{\"a\": \"🦀 🦀\"}"),
             (r#"{"a": "\\ud83e\udd80 \u00e4"}"#, r#"{"a": "\\ud83e\udd80 \u00e4"}"#),
         ] {
             assert_eq!(decoded(text.into()).as_deref(), Ok(read));
         }
+
         assert_eq!(decoded(b"a: b\nc: \xe4\n".to_vec()), Err(EncodingError { line: 2, column: 4 }));
         assert_eq!(
             decoded(b"\xff\xfea\0\0\xd8".to_vec()),

@@ -125,6 +125,7 @@ fn build(text: &str, mut builder: Builder<'_>) -> Tree {
         builder.refuse(at..at + 1, message, "split the file");
         return builder.into_abandoned_tree();
     }
+
     let mut parser = Parser::new_from_str(text);
     while let Some(event) = parser.next_event() {
         match event {
@@ -148,6 +149,7 @@ fn build(text: &str, mut builder: Builder<'_>) -> Tree {
             }
         }
     }
+
     builder.into_tree()
 }
 
@@ -267,6 +269,7 @@ impl<'t> Builder<'t> {
         };
         let around = self.open.iter().take_while(|open| open.start < start && !beside(open));
         let mut path = self.path_of(around);
+
         let key = syntax_errors::key_before(&self.text[..start]);
         if let Some(key) = key.filter(|key| path.rsplit('.').next() != Some(key)) {
             push_key(&mut path, key);
@@ -304,9 +307,11 @@ impl<'t> Builder<'t> {
     fn keep_complete_entries(&mut self, at: usize) {
         /// The root, and one of its sections.
         const KEPT: usize = 2;
+
         if self.root.is_some() {
             return;
         }
+
         let inside = self.open.len() > KEPT;
         self.open.truncate(KEPT);
         let nothing_left = match self.open.last_mut().map(|open| &mut open.contents) {
@@ -324,6 +329,7 @@ impl<'t> Builder<'t> {
             }
             None => return,
         };
+
         if nothing_left && self.open.len() == KEPT {
             // Even the type of this section is unknown.
             self.open.pop();
@@ -333,6 +339,7 @@ impl<'t> Builder<'t> {
                 *key = None;
             }
         }
+
         while !self.open.is_empty() {
             self.end(at..at);
         }
@@ -344,6 +351,7 @@ impl<'t> Builder<'t> {
         let range = self.bytes.range(span);
         // The parser includes the blanks after a quoted value.
         let range = range.start..range.start + self.text[range].trim_end().len();
+
         match event {
             Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentEnd => true,
             Event::DocumentStart(_) => self.document(range),
@@ -355,6 +363,7 @@ impl<'t> Builder<'t> {
                     self.nodes += node.size();
                     return self.add_node(node);
                 }
+
                 self.refuse(
                     range.clone(),
                     "aliases are not accepted in a policy",
@@ -431,6 +440,7 @@ impl<'t> Builder<'t> {
             );
             return false;
         }
+
         let flow = !range.is_empty();
         self.open.push(OpenCollection { start: range.start, anchor, flow, contents });
         true
@@ -442,6 +452,7 @@ impl<'t> Builder<'t> {
         let stop = if open.flow { range.end } else { range.start };
         let inside = &self.text[open.start..stop.max(open.start)];
         let span = open.start..open.start + inside.trim_end().len();
+
         let value = match open.contents {
             CollectionItems::List(nodes) => Value::List(nodes),
             CollectionItems::Map { entries, .. } if open.flow => {
@@ -449,6 +460,7 @@ impl<'t> Builder<'t> {
             }
             CollectionItems::Map { entries, .. } => Value::Map(entries),
         };
+
         let node = Node { span, value };
         self.remember_anchor(open.anchor, &node);
         self.add_node(node)
@@ -473,6 +485,7 @@ impl<'t> Builder<'t> {
                 Some(_) | None => kept.push(entry),
             }
         }
+
         for Entry { key, node, .. } in rejoined.into_iter().map(|at| &kept[at]) {
             let mut path = self.path();
             push_key(&mut path, key);
@@ -499,6 +512,7 @@ impl<'t> Builder<'t> {
             );
             return false;
         }
+
         match self.open.last_mut() {
             None => self.root = Some(node),
             Some(OpenCollection { contents: CollectionItems::List(nodes), .. }) => nodes.push(node),
@@ -537,6 +551,7 @@ impl<'t> Builder<'t> {
         let Some((key, key_span)) = key.take() else {
             return;
         };
+
         if let Some(first) = seen.get(&key)
             && !is_split_off(self.text, &key_span)
         {
@@ -545,6 +560,7 @@ impl<'t> Builder<'t> {
             let help = format!("keep one of them; the first is in line {line}");
             return self.refuse_at(path, key_span, message, help);
         }
+
         seen.insert(key.clone(), key_span.start);
         let merges = key == MERGE;
         // A merge is kept as a rejected value, so that the keys it may contain are not reported as
@@ -612,6 +628,7 @@ mod tests {
         else {
             panic!("a mapping")
         };
+
         assert_eq!(broken, []);
         assert_eq!((&text[span], &text[top[0].key_span.clone()]), (text.trim_end(), "ä"));
         assert_eq!(&text[top[0].node.span.clone()], "{b: \"ö\", c: [x, 'y z']}");
@@ -674,6 +691,7 @@ mod tests {
             let Some(Node { value: Value::Map(sections), .. }) = root else {
                 panic!("{text:?}: {root:?}")
             };
+
             let diagnose = |section: &Entry| match &section.node.value {
                 Value::Map(entries) => {
                     let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
@@ -685,10 +703,13 @@ mod tests {
             };
             sections.iter().map(diagnose).collect::<Vec<_>>().join("; ")
         };
+
         let text = "zone: UTC\nhosts:\n  a: { tier: low }\n  b: { tier: [ }\n";
         assert_eq!(kept(text), "zone: UTC; hosts: a");
+
         let text = "hosts:\n  a: {}\npolicies:\n- name: a\n- name: b\n- name: c: d\n";
         assert_eq!(kept(text), "hosts: a; policies: 2");
+
         // An entry may have been cut short by a syntax error that follows it.
         let text = "hosts:\n  a: {}\npolicies:\n  - name: a\n  - name: b\n   run: c\n";
         assert_eq!(kept(text), "hosts: a; policies: 1");

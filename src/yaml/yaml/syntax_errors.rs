@@ -140,6 +140,7 @@ fn unclosed(text: &str, open: usize) -> Option<SyntaxError> {
         '{' => ('{', '}', "mapping"),
         _ => return None,
     };
+
     match closed_by(text, open) {
         Some(at) if text[at..].starts_with(closing) => None,
         Some(at) => {
@@ -192,6 +193,7 @@ fn comma(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if !expected {
         return None;
     }
+
     // The parser treats the key as part of the previous value, and stops at the colon.
     let key =
         key_before(&text[..at + usize::from(text[at..].starts_with(':'))]).map_or(0, str::len);
@@ -214,8 +216,11 @@ fn needless_bracket(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
 
 /// The lines that are neither blank nor comments, from the one at `at` upwards.
 fn content_lines_upwards(text: &str, at: usize) -> impl Iterator<Item = &str> {
-    let lines = text[..line_of(text, at).end].lines().rev().map(str::trim);
-    lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
+    text[..line_of(text, at).end]
+        .lines()
+        .rev()
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// `tier:high`, which YAML reads as one word that continues in the next line.
@@ -229,15 +234,19 @@ fn missing_space(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if !unexpected.iter().any(|known| info.starts_with(known)) {
         return None;
     }
+
     // The parser stops in the faulty line, or in the next one with content.
-    let lines = content_lines_upwards(text, at).take(2);
-    let (key, value) = lines.filter(|line| !line.contains(": ")).find_map(|line| {
-        let (key, value) = line.trim_start_matches("- ").split_once(':')?;
-        let is_key = key.chars().all(|c| c.is_ascii_alphabetic() || matches!(c, '_' | '-'));
-        let has_both = !key.is_empty() && !value.is_empty();
-        let joined = is_key && has_both && !value.starts_with([' ', '/']);
-        joined.then_some((key, value))
-    })?;
+    let (key, value) = content_lines_upwards(text, at)
+        .take(2)
+        .filter(|line| !line.contains(": "))
+        .find_map(|line| {
+            let (key, value) = line.trim_start_matches("- ").split_once(':')?;
+            let is_key = key.chars().all(|c| c.is_ascii_alphabetic() || matches!(c, '_' | '-'));
+            let has_both = !key.is_empty() && !value.is_empty();
+            let joined = is_key && has_both && !value.starts_with([' ', '/']);
+            joined.then_some((key, value))
+        })?;
+
     let help = format!("write `{key}: {}`", brief(value));
     let at = span_of(text, key).start..span_of(text, value).end;
     Some(syntax_error(at, "the space after the colon is missing", help))
@@ -298,11 +307,13 @@ fn tab(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let indents = |tab: usize| text[line_of(text, tab).start..tab].trim().is_empty();
     let indented =
         |tab| found(tab, "a tab indents this line, which YAML does not allow", "indent by spaces");
+
     let line = line_of(text, at);
     let here = text[line.clone()].find('\t').map(|tab| line.start + tab);
     if let Some(tab) = here.filter(|tab| indents(*tab)) {
         return Some(indented(tab));
     }
+
     if !info.split(' ').any(|word| word.starts_with("tab")) {
         return None;
     }
@@ -326,6 +337,7 @@ fn value_in(line: &str) -> Option<&str> {
         let signed = after.clone().find(|value| value.starts_with(['*', '@', '`', '%']));
         rest = signed.or_else(|| after.clone().next())?;
     }
+
     // In brackets the value ends at a comma, but not at the one in `8,12`.
     let bracketed = line[..line.len() - rest.len()].contains(['{', '[']);
     let ends: &[&str] = if bracketed { &[" #", ", ", "}", "]"] } else { &[" #"] };
