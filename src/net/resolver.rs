@@ -55,6 +55,7 @@ impl Resolver {
         if let Ok(address) = name.trim_matches(['[', ']']).parse() {
             return Ok(vec![address]);
         }
+
         let resolver = self.clone();
         let name = name.to_owned();
         let known = self.state().by_name.get(&name).cloned();
@@ -63,6 +64,7 @@ impl Resolver {
         {
             return Ok(known.clone());
         }
+
         self.state().pending.push(name.clone());
         let lookup = tokio::task::spawn_blocking(move || resolver.refresh(name));
         let Some(known) = known else { return lookup.await? };
@@ -73,8 +75,9 @@ impl Resolver {
     }
 
     pub async fn connect(&self, name: &str, port: u16) -> io::Result<TcpStream> {
-        let addresses = self.addresses(name).await?.into_iter();
-        TcpStream::connect(&*Vec::from_iter(addresses.map(|ip| SocketAddr::new(ip, port)))).await
+        let addresses: Vec<_> =
+            self.addresses(name).await?.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();
+        TcpStream::connect(addresses.as_slice()).await
     }
 
     fn refresh(&self, name: String) -> io::Result<Vec<IpAddr>> {
@@ -82,6 +85,7 @@ impl Resolver {
         let mut state = self.state();
         state.pending.retain(|other| *other != name);
         let found = found?;
+
         let before = state.by_name.insert(name, found.clone()).unwrap_or_default();
         let has_new_address = found.iter().any(|ip| !before.contains(ip));
         if has_new_address && let Some(file) = &state.file {
@@ -100,8 +104,12 @@ impl reqwest::dns::Resolve for Resolver {
     fn resolve(&self, name: reqwest::dns::Name) -> reqwest::dns::Resolving {
         let resolver = self.clone();
         Box::pin(async move {
-            let addresses = resolver.addresses(name.as_str()).await?.into_iter();
-            Ok(Box::new(addresses.map(|ip| SocketAddr::new(ip, 0))) as reqwest::dns::Addrs)
+            let addresses = resolver
+                .addresses(name.as_str())
+                .await?
+                .into_iter()
+                .map(|ip| SocketAddr::new(ip, 0));
+            Ok(Box::new(addresses) as reqwest::dns::Addrs)
         })
     }
 }
@@ -121,11 +129,14 @@ mod tests {
         static DNS_IS_BACK: Barrier = Barrier::new(2);
         let mut resolver = Resolver { look_up: |_| Ok(vec![OLD]), state: Arc::default() };
         assert_eq!(resolver.addresses("pve1").await.unwrap(), [OLD]);
+
         resolver.look_up = |_| Ok(vec![NEW]);
         assert_eq!(resolver.addresses("pve1").await.unwrap(), [NEW]);
+
         resolver.look_up = |_| Err(io::Error::other("no server answers"));
         assert_eq!(resolver.addresses("pve1").await.unwrap(), [NEW]);
         assert!(resolver.addresses("pve2").await.is_err());
+
         resolver.look_up = |_| {
             DNS_IS_BACK.wait();
             Ok(vec![OLD])

@@ -49,6 +49,7 @@ impl FromStr for Fingerprint {
                  as `pvenode cert info` shows them"
             ));
         }
+
         let value = |digit: u8| (digit as char).to_digit(16).expect("checked above") as u8;
         let mut bytes = [0; 32];
         for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
@@ -117,6 +118,7 @@ fn verifier(
             (pins, Some(Issuer::Public(PublicAuthorities::of_system()?, name.clone())))
         }
     };
+
     Ok(Arc::new(PinVerifier {
         pins: pins.clone(),
         authority,
@@ -136,6 +138,7 @@ fn authority(
             .add(certificate)
             .map_err(|why| format!("a certificate of the `ca` file is not usable ({why})"))?;
     }
+
     WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(|_| {
         "the `ca` file holds no certificate; give PVE's /etc/pve/pve-root-ca.pem".to_owned()
     })
@@ -157,6 +160,7 @@ pub fn client_config(trust: &Trust, offset: ClockOffset) -> Result<rustls::Clien
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = verifier(trust, provider.clone())?;
     let verifier = Arc::new(WithEstimatedTime { verifier, offset });
+
     let config = rustls::ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .map_err(|why| format!("cannot prepare TLS: {why}"))?
@@ -254,6 +258,7 @@ impl ServerCertVerifier for PinVerifier {
         if self.pins.contains(&shown) {
             return Ok(ServerCertVerified::assertion());
         }
+
         let mismatch = || refusal(Mismatch { expected: self.pins.clone(), shown });
         let is_about_dates = |error: &rustls::Error| has_expired(error) || is_not_valid_yet(error);
         match &self.authority {

@@ -32,6 +32,7 @@ impl PublicAuthorities {
     fn of(authorities: Vec<CertificateDer<'static>>) -> Result<PublicAuthorities, String> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(authorities);
+
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let built = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
         built.map(PublicAuthorities).map_err(|_| {
@@ -63,8 +64,8 @@ impl PublicAuthorities {
         node: &str,
     ) -> Option<String> {
         let parsed = webpki::EndEntityCert::try_from(shown).ok()?;
-        let without_wildcard = parsed.valid_dns_names().map(|name| name.replacen('*', node, 1));
-        let mut names: Vec<String> = without_wildcard.collect();
+        let mut names: Vec<String> =
+            parsed.valid_dns_names().map(|name| name.replacen('*', node, 1)).collect();
         names.sort_by_key(|name| name.split('.').next() != Some(node));
         names.into_iter().find(|name| self.verify(shown, issuers, name, UnixTime::now()).is_ok())
     }
@@ -106,17 +107,21 @@ mod tests {
         let trusted = PublicAuthorities::of(vec![root.der().clone()]).unwrap();
         let chain = [between.der().clone()];
         let now = UnixTime::now();
+
         for names in [&["pve.example.org", "pve2.example.org"][..], &["*.example.org"]] {
             let shown = issue(names);
             assert_eq!(trusted.name_of(&shown, &chain, "pve2").unwrap(), "pve2.example.org");
             assert_eq!(trusted.name_of(&shown, &[], "pve2"), None);
+
             let refused = trusted.verify(&shown, &chain, "pve2.example.net", now).unwrap_err();
             let refused = find::<NotPublic>(&refused).unwrap();
             assert!(refused.to_string().contains("is for another name"), "{refused}");
+
             let early = UnixTime::since_unix_epoch(std::time::Duration::from_secs(1));
             let refused = trusted.verify(&shown, &chain, "pve2.example.org", early).unwrap_err();
             assert!(is_not_valid_yet(&refused), "{refused}");
         }
+
         assert!(PublicAuthorities::of(Vec::new()).unwrap_err().contains("ca-certificates"));
     }
 }
