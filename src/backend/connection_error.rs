@@ -16,14 +16,15 @@ pub fn describe(error: &(dyn Error + 'static)) -> String {
     if let Some(rustls::Error::InvalidCertificate(why)) = find(error) {
         return format!("its certificate is not accepted: it {}", certificate(why));
     }
-    let mut at = error;
+
+    let mut innermost = error;
     for _ in 0..CAUSES_AT_MOST {
-        match at.source() {
-            Some(cause) => at = cause,
+        match innermost.source() {
+            Some(cause) => innermost = cause,
             None => break,
         }
     }
-    at.to_string()
+    innermost.to_string()
 }
 
 /// What is wrong with a certificate, as the predicate of a sentence.
@@ -43,9 +44,9 @@ pub fn certificate(why: &CertificateError) -> &'static str {
 
 /// Finds a cause of type `E`, also inside an I/O error, which hides the error it wraps.
 pub fn find<'a, E: Error + 'static>(error: &'a (dyn Error + 'static)) -> Option<&'a E> {
-    let mut at = Some(error);
+    let mut next = Some(error);
     for _ in 0..CAUSES_AT_MOST {
-        let cause = at?;
+        let cause = next?;
         if let Some(found) = cause.downcast_ref::<E>() {
             return Some(found);
         }
@@ -55,8 +56,9 @@ pub fn find<'a, E: Error + 'static>(error: &'a (dyn Error + 'static)) -> Option<
         {
             return Some(found);
         }
+
         let wrapped = cause.downcast_ref::<std::io::Error>().and_then(std::io::Error::get_ref);
-        at = match wrapped {
+        next = match wrapped {
             Some(inner) => Some(inner as &(dyn Error + 'static)),
             None => cause.source(),
         };
@@ -80,6 +82,7 @@ mod tests {
             let said = describe(&hidden(why));
             assert!(said.contains(part) && !said.contains("peer"), "{said}");
         }
+
         let other = std::io::Error::other("No route to host");
         assert_eq!(describe(&other), "No route to host");
     }

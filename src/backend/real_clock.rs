@@ -50,6 +50,7 @@ impl RealClock {
         let Some(cached) = &self.cached else {
             return ClockState::Synchronised;
         };
+
         let state = ask_systemd().await;
         let mut cached = cached.lock().expect("nothing panics while it holds this");
         *cached = CachedClockState {
@@ -68,6 +69,7 @@ async fn ask_systemd() -> ClockState {
         .args(["show", "--property=NTPSynchronized", "--value"])
         .stdin(std::process::Stdio::null())
         .kill_on_drop(true);
+
     match tokio::time::timeout(CLOCK_STATE_LIMIT, command.output()).await {
         Ok(Ok(output)) if output.status.success() => match output.stdout.trim_ascii() {
             b"yes" => ClockState::Synchronised,
@@ -104,16 +106,18 @@ impl Clock for RealClock {
         let Some(shared) = &self.cached else {
             return ClockState::Vouched;
         };
+
         let mut cached = shared.lock().expect("nothing panics while it holds this");
         let before = std::mem::replace(&mut cached.booted, self.booted());
-        let boot_times = before.zip(cached.booted);
-        let has_stepped =
-            boot_times.is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0);
+        let has_stepped = before
+            .zip(cached.booted)
+            .is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0);
         // What systemd said before a step says nothing about the new time.
         if has_stepped {
             cached.state = ClockState::Unknown;
             cached.at = None;
         }
+
         let recheck_after = match cached.state {
             ClockState::Synchronised | ClockState::Vouched => SYNCHRONISED_RECHECK,
             ClockState::Unsynchronised | ClockState::Unknown => UNSYNCHRONISED_RECHECK,
@@ -127,6 +131,7 @@ impl Clock for RealClock {
                 shared.lock().expect("nothing panics while it holds this").state = state;
             });
         }
+
         cached.state
     }
 }
