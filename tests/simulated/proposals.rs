@@ -312,7 +312,7 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
         }
         assert_eq!(home.line(303), "Moves to host1 permanently. It looks like a DNS server.");
         let watts = ["host2", "host3"].map(|host| home.policy["hosts"][host]["watts"].as_u64());
-        assert_eq!(watts, [Some(40), Some(45)], "it is no server, but costs more than host2");
+        assert_eq!(watts, [Some(40), Some(40)], "the hours do not change the assumed watts");
         assert_eq!(home.again(&world, |_, _| ()).text, home.text);
         let back = home.again(&world, off("host3", "history"));
         assert!(back.text.contains("host3-in-use"), "{}", back.text);
