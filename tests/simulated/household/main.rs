@@ -27,6 +27,7 @@ mod run;
 mod seeds;
 mod setup;
 mod shrink;
+mod verdict;
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -45,6 +46,7 @@ use serde_json::{Value, json};
 use shrink::Case;
 use spot_testkit::statements::ClaimCounts;
 use spot_testkit::{files, sample};
+use verdict::FIXED_SEEDS;
 
 /// Later findings in one home mostly repeat the first ones.
 const FINDINGS_SHOWN: usize = 8;
@@ -59,6 +61,7 @@ fn main() {
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
         Trial::test("households get what they want", move || households_are_served(threads)),
+        Trial::test("a lost backup fails a fixed seed", verdict::a_lost_backup_fails_a_fixed_seed),
         Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),
         Trial::test("forecasts fail by a false statement", forecast::a_false_statement_fails),
     ];
@@ -115,15 +118,16 @@ fn costs_do_not_grow() -> Result<(), Failed> {
 }
 
 fn households_are_served(threads: usize) -> Result<(), Failed> {
-    let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, 7);
+    let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, FIXED_SEEDS);
     let days = days(3, 14);
-    let outcomes = seeds::play_each(seeds, threads, |seed| play(seed, days), panicked);
+    let outcomes = seeds::play_each(seeds.clone(), threads, |seed| play(seed, days), panicked);
     println!("\n{}", figures(&outcomes, days));
-    if total(&outcomes, Count::PromisesBroken) > 0 {
-        Err("a promise was broken".into())
-    } else {
-        Ok(())
-    }
+
+    let failures: Vec<_> = seeds
+        .zip(&outcomes)
+        .flat_map(|(seed, outcome)| verdict::failures(seed, &outcome.findings))
+        .collect();
+    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n").into()) }
 }
 
 fn right(outcomes: &[Outcome]) -> usize {

@@ -1,10 +1,12 @@
 //! Plays many seeds side by side.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
 use std::{iter, panic, thread};
 
-/// A seed that panics has the result `failed`, and does not take those of the others with it.
+/// Returns the results in the order of the seeds. A seed that panics has the result `failed`, and
+/// does not take those of the others with it.
 pub fn play_each<T: Send>(
     seeds: Range<u64>,
     threads: usize,
@@ -19,9 +21,12 @@ pub fn play_each<T: Send>(
             failed()
         })
     };
-    let work = || Vec::from_iter(iter::from_fn(next_seed).map(play_or_fail));
-    thread::scope(|scope| {
-        let workers = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
+    let work =
+        || iter::from_fn(next_seed).map(|seed| (seed, play_or_fail(seed))).collect::<Vec<_>>();
+
+    let results: BTreeMap<u64, T> = thread::scope(|scope| {
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
         workers.into_iter().flat_map(|worker| worker.join().expect("panics are caught")).collect()
-    })
+    });
+    results.into_values().collect()
 }
