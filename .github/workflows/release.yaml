@@ -38,7 +38,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [stories --close, crash, storm, exhaustive, household, laws]
+        part: [stories --close, crash, storm, exhaustive, household, laws, mutants]
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     container:
