@@ -34,6 +34,7 @@ pub fn all() -> Vec<File> {
             File { pending: pending.contains(&name), name, path }
         })
         .collect();
+
     files.sort_by(|file, other| file.name.cmp(&other.name));
     for pair in files.windows(2) {
         assert_ne!(pair[0].name, pair[1].name, "two stories have the same name");
@@ -76,8 +77,9 @@ impl File {
 
 /// Every expectation that is not met, with the reasons.
 pub fn failed(verdicts: &[Verdict]) -> Vec<String> {
-    let failed = verdicts.iter().filter(|verdict| !verdict.mismatches.is_empty());
-    failed
+    verdicts
+        .iter()
+        .filter(|verdict| !verdict.mismatches.is_empty())
         .map(|verdict| format!("{}; but {}", verdict.expected, verdict.mismatches.join(", ")))
         .collect()
 }

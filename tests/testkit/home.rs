@@ -220,11 +220,14 @@ impl Played {
 
     /// What is blocked at the end: each sentence and its remedy.
     pub fn holds(&self) -> Vec<(String, String)> {
-        let holds = self.status.iter().flat_map(|status| {
-            let hosts = status.hosts.iter().flat_map(|host| &host.holds);
-            status.holds.iter().chain(hosts)
-        });
-        holds.map(|hold| (hold.sentence.clone(), hold.remedy.to_string())).collect()
+        self.status
+            .iter()
+            .flat_map(|status| {
+                let of_hosts = status.hosts.iter().flat_map(|host| &host.holds);
+                status.holds.iter().chain(of_hosts)
+            })
+            .map(|hold| (hold.sentence.clone(), hold.remedy.to_string()))
+            .collect()
     }
 
     /// What is wanted but not done, without a reason.
@@ -238,6 +241,7 @@ impl Played {
             &self.tally;
         let lost = self.tally.guests_lost;
         let without = self.tally.seconds_without_quorum();
+
         format!(
             "{}\n{told}\n\
              the world saw: wakes {wakes}, power-offs {power_offs}, migrations {migrations}, \
@@ -274,22 +278,23 @@ pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec
     let recorder =
         Recorder { name, policies, turn_interval, pace, statements, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
-    let (record, stage) = block_on_local(record_beside(story, &recorder));
+
+    let (record, simulation) = block_on_local(record_beside(story, &recorder));
+
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
     let vacuous_expectations = spot_story::vacuous_expectations(story, &record);
     let false_statements =
         recorder.statements.iter().flat_map(|statements| statements.failures(story)).collect();
     let claims = recorder.statements.as_ref().map(Statements::counts).unwrap_or_default();
-    (
-        Played {
-            unexpected_warnings,
-            vacuous_expectations,
-            false_statements,
-            claims,
-            ..recorder.result(&stage)
-        },
-        judge(story, &record),
-    )
+    let played = Played {
+        unexpected_warnings,
+        vacuous_expectations,
+        false_statements,
+        claims,
+        ..recorder.result(&simulation)
+    };
+
+    (played, judge(story, &record))
 }
 
 fn played(home: Home, recorder: Recorder) -> Played {
@@ -298,17 +303,16 @@ fn played(home: Home, recorder: Recorder) -> Played {
         ServiceSettings { cluster: "home".into(), mode, here: here.clone(), price: None };
     let recorder = Recorder { name: name.clone(), settings, policies, faults, ..recorder };
     let recorder = Rc::new(if on_disk { recorder.on_disk() } else { recorder });
+
     let events = events.into_iter().map(|(after, event)| (after, recorder.event(event))).collect();
     let policy = recorder.news("policy.yaml");
-    let standing = Vec::new();
     let doors = doors(&world);
-    let truth = None;
     let signals =
         SIGNALS.map(|(name, value)| (name.to_owned(), Some(value.to_owned().into()))).into();
-    let home = play::Scenario {
+    let scenario = play::Scenario {
         name,
         world,
-        initial_entries: standing,
+        initial_entries: Vec::new(),
         policy,
         mode,
         here,
@@ -316,18 +320,21 @@ fn played(home: Home, recorder: Recorder) -> Played {
         signals,
         lasts,
         events,
-        truth,
+        truth: None,
     };
-    let stage = block_on_local(play::play(home, &recorder));
-    recorder.result(&stage)
+
+    let simulation = block_on_local(play::play(scenario, &recorder));
+    recorder.result(&simulation)
 }
 
 /// A door for each host, named like it, and one for the guest that migrates.
 fn doors(world: &World) -> BTreeMap<String, Door> {
     let door = |behind| Door::new(behind, Duration::from_secs(300));
-    let hosts = world.hosts().map(|host| host.name.clone());
-    let hosts = hosts.map(|host| (host.to_string(), door(DoorTarget::Host(host))));
-    hosts.chain([(GUEST_DOOR.to_owned(), door(DoorTarget::Guest(Vmid(101))))]).collect()
+    world
+        .hosts()
+        .map(|host| (host.name.to_string(), door(DoorTarget::Host(host.name.clone()))))
+        .chain([(GUEST_DOOR.to_owned(), door(DoorTarget::Guest(Vmid(101))))])
+        .collect()
 }
 
 /// Observes the service: counts its requests, and stops it at the chosen one.
@@ -381,6 +388,7 @@ impl Recorder {
         let journal = folder.path().join("journal.sqlite");
         let mode = Mode::Act;
         let here = Here::Unknown;
+
         Recorder {
             name: String::new(),
             settings: ServiceSettings { cluster: "home".into(), mode, here, price: None },
@@ -432,20 +440,23 @@ impl Recorder {
             Event::Disk { refuses } => {
                 play::ScenarioEvent::Custom(Rc::new(move |_| recorder.disk(refuses)))
             }
-            Event::SecondSpot { policy } => play::ScenarioEvent::Custom(Rc::new(move |stage| {
-                recorder.second_spot(stage, &policy)
-            })),
+            Event::SecondSpot { policy } => {
+                play::ScenarioEvent::Custom(Rc::new(move |simulation| {
+                    recorder.second_spot(simulation, &policy)
+                }))
+            }
         }
     }
 
     /// Runs beside the first one until the end; only its requests appear in the log.
-    fn second_spot(&self, stage: &Simulation, policy: &str) {
-        let transport = stage.transport();
-        let clock = stage.clock.clone();
-        let live = PveBackend::new(transport, stage.waker(), clock, stage.endpoints());
+    fn second_spot(&self, simulation: &Simulation, policy: &str) {
+        let transport = simulation.transport();
+        let clock = simulation.clock.clone();
+        let live = PveBackend::new(transport, simulation.waker(), clock, simulation.endpoints());
         let store = Journal::open(&self.second_journal(), "home", "second").expect("a journal");
         let settings = self.settings.clone();
         let mut inbox = Inbox { policy: Some(self.news(policy)), ..Inbox::default() };
+
         tokio::task::spawn_local(async move {
             let mut service = Service::new(live, store, settings);
             loop {
@@ -463,27 +474,38 @@ impl Recorder {
     fn started_by_rule(&self, world: &World) -> Vec<Vmid> {
         let starts = |rule: &GuestRule| rule.preemptible || !rule.run.is_empty();
         let by_rule = |guest: &&Guest| {
-            let vmid = guest.vmid;
-            let kind = guest.kind;
-            let tags = &guest.tags();
-            let name = Some(guest.name.as_str());
-            let pool = guest.pool();
-            let traits = GuestTraits { vmid, kind, name, tags, pool };
-            let mut policies = self.policies.values().flatten();
-            policies.any(|policy| policy.guest_rule(&traits).is_some_and(starts))
+            let traits = GuestTraits {
+                vmid: guest.vmid,
+                kind: guest.kind,
+                name: Some(guest.name.as_str()),
+                tags: &guest.tags(),
+                pool: guest.pool(),
+            };
+            self.policies
+                .values()
+                .flatten()
+                .any(|policy| policy.guest_rule(&traits).is_some_and(starts))
         };
+
         world.guests().filter(by_rule).map(|guest| guest.vmid).collect()
     }
 
     /// Guests that a rule `needs`: `spot up --guest` starts them also after a manual stop.
     fn needed_by_rule(&self, world: &World) -> Vec<Vmid> {
-        let rules = self.policies.values().flatten().flat_map(|policy| policy.guest_rules());
-        let names: Vec<String> =
-            rules.flat_map(|rule| &rule.needs).map(|need| need.to_string()).collect();
-        let needed = world
+        let names: Vec<String> = self
+            .policies
+            .values()
+            .flatten()
+            .flat_map(|policy| policy.guest_rules())
+            .flat_map(|rule| &rule.needs)
+            .map(|need| need.to_string())
+            .collect();
+
+        world
             .guests()
-            .filter(|guest| names.contains(&guest.name) || names.contains(&guest.vmid.to_string()));
-        needed.map(|guest| guest.vmid).collect()
+            .filter(|guest| names.contains(&guest.name) || names.contains(&guest.vmid.to_string()))
+            .map(|guest| guest.vmid)
+            .collect()
     }
 
     fn news(&self, file: &str) -> PolicyUpdate {
@@ -507,6 +529,7 @@ impl Recorder {
                  BEGIN SELECT RAISE(ABORT, 'the disk is full'); END;"
             )
         });
+
         journal.execute_batch(&(free + &fill)).expect("the journal takes a trigger");
     }
 
@@ -516,6 +539,7 @@ impl Recorder {
         if self.halt.is_none_or(|halt| halt.stop != Stop::Unmeant) {
             return;
         }
+
         let journal = rusqlite::Connection::open(&self.journal).expect("the journal opens");
         // The batch is at the end: begun operations and intents with the same time.
         let last_other = "SELECT coalesce(max(seq), 0) FROM entries WHERE NOT (
@@ -527,44 +551,49 @@ impl Recorder {
         assert!(lost > 0, "there was an intent at the journal's end");
     }
 
-    fn result(&self, stage: &Simulation) -> Played {
+    fn result(&self, simulation: &Simulation) -> Played {
         let turns = self.turns.borrow();
+
         let journal = Journal::read_only(&self.journal).expect("the journal opens");
-        let kept = journal.history(&HistoryFilter::default()).expect("the journal can be read");
-        let journaled = kept.iter().map(|kept| {
-            let shown = entry_view(kept);
-            Line::journaled(kept.monotonic, kept.at, shown.who.as_str(), &shown.sentence)
+        let stored = journal.history(&HistoryFilter::default()).expect("the journal can be read");
+        let journaled = stored.iter().map(|stored| {
+            let shown = entry_view(stored);
+            Line::journaled(stored.monotonic, stored.at, shown.who.as_str(), &shown.sentence)
         });
-        let world = stage.world();
+
+        let world = simulation.world();
         let events: Vec<Line> = match &self.faults {
             Some(lines) => lines
                 .iter()
-                .map(|(after, what)| Line::events(*after, stage.start + *after, what))
+                .map(|(after, what)| Line::events(*after, simulation.start + *after, what))
                 .collect(),
-            None => {
-                let told = world.log().iter().map(|told| {
-                    let after = Duration::try_from(told.at.duration_since(stage.start));
-                    let after = after.unwrap_or_default();
-                    Line::events(after, told.at, &format!("{}: {}", told.who, told.what))
-                });
-                told.collect()
-            }
+            None => world
+                .log()
+                .iter()
+                .map(|event| {
+                    let after = Duration::try_from(event.at.duration_since(simulation.start))
+                        .unwrap_or_default();
+                    Line::events(after, event.at, &format!("{}: {}", event.who, event.what))
+                })
+                .collect(),
         };
+
         let second = self.second_journal();
         let second = second.exists().then(|| {
             let journal = Journal::read_only(&second).expect("the journal opens");
             journal.history(&HistoryFilter::default()).expect("the journal can be read")
         });
-        let asked = second.iter().flatten().filter_map(|kept| {
+        let asked = second.iter().flatten().filter_map(|stored| {
             let Entry::Progress { event: OperationEvent::Intended { request, .. }, .. } =
-                &kept.entry
+                &stored.entry
             else {
                 return None;
             };
-            let after = Duration::try_from(kept.at.duration_since(stage.start)).ok()?;
-            Some(Line::events(after, kept.at, &format!("the second spot asks: {request}")))
+            let after = Duration::try_from(stored.at.duration_since(simulation.start)).ok()?;
+            Some(Line::events(after, stored.at, &format!("the second spot asks: {request}")))
         });
         let events = events.into_iter().chain(asked).collect();
+
         Played {
             name: self.name.clone(),
             turns: turns.count,
@@ -624,11 +653,13 @@ impl Hooks for Recorder {
         if self.stopping.get() {
             return std::future::pending().await;
         }
+
         self.watch.leaves(request);
         if let Some(statements) = &self.statements {
             statements.note_request(request);
         }
-        let here = {
+
+        let halt = {
             let mut asked = self.asked.borrow_mut();
             let packets = matches!(request, Request::Wake { .. });
             // Giving a smart plug its power back has no intent that could be lost.
@@ -636,11 +667,12 @@ impl Hooks for Recorder {
             asked.push(Asked { words: request.to_string(), packets, first_of_turn });
             self.halt.filter(|halt| halt.request == asked.len() - 1)
         };
-        match here.map(|halt| halt.stop) {
+        match halt.map(|halt| halt.stop) {
             None => return asked.await,
             Some(Stop::Unmeant | Stop::Unasked) => {}
             Some(Stop::Unanswered) => drop(asked.await),
         }
+
         self.halted.set(true);
         self.stopping.set(true);
         self.stopped.notify_one();
@@ -651,57 +683,70 @@ impl Hooks for Recorder {
         self.stopped.notified().await;
     }
 
-    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, simulation: &Simulation, by: &str, command: &Command, reply: &CommandReply) {
         if let Some(statements) = &self.statements {
-            statements.on_reply(stage, by, ask, reply);
+            statements.on_reply(simulation, by, command, reply);
         }
     }
 
-    fn on_event(&self, stage: &Simulation, event: &play::ScenarioEvent) {
+    fn on_event(&self, simulation: &Simulation, event: &play::ScenarioEvent) {
         if let Some(statements) = &self.statements {
-            statements.on_event(stage, event);
+            statements.on_event(simulation, event);
         }
     }
 
-    fn before_turn(&self, stage: &Simulation, asks: &[Submission]) {
+    fn before_turn(&self, simulation: &Simulation, submissions: &[Submission]) {
         self.turns.borrow_mut().calls = 0;
-        asks.iter().for_each(|asking| self.watch.asked(&asking.command));
-        if asks.iter().any(|asking| matches!(asking.command, Command::Up { guest: Some(_), .. })) {
-            self.watch.died(self.needed_by_rule(&stage.world()).into_iter());
+
+        submissions.iter().for_each(|submission| self.watch.asked(&submission.command));
+        if submissions
+            .iter()
+            .any(|submission| matches!(submission.command, Command::Up { guest: Some(_), .. }))
+        {
+            self.watch.died(self.needed_by_rule(&simulation.world()).into_iter());
         }
-        self.watch.died(stage.world().died());
-        self.watch.died(self.started_by_rule(&stage.world()).into_iter());
-        self.watch.went_with_host(stage.world().went_with_host());
+        self.watch.died(simulation.world().died());
+        self.watch.died(self.started_by_rule(&simulation.world()).into_iter());
+        self.watch.went_with_host(simulation.world().went_with_host());
+
         self.turn_asked.set(false);
         self.posted.set(self.posts.borrow().len());
     }
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
         if let Some(statements) = &self.statements {
-            statements.after_turn(stage, turn, lasts);
+            statements.after_turn(simulation, turn, lasts);
         }
+
         let turns = &mut *self.turns.borrow_mut();
         let now = turn.at;
         let report = turn.report;
         let mut lasts = lasts;
-        let entries = report.entries.iter().map(|kept| &kept.entry);
-        let changes = entries.filter(|entry| !only_records_time(entry));
-        let changes = changes.map(ToString::to_string);
-        let asked = self.posts.borrow()[self.posted.get()..].to_vec();
-        let asked: Vec<String> = changes.chain(asked).collect();
+
+        let posts = self.posts.borrow()[self.posted.get()..].to_vec();
+        let changes: Vec<String> = report
+            .entries
+            .iter()
+            .map(|stored| &stored.entry)
+            .filter(|entry| !only_records_time(entry))
+            .map(ToString::to_string)
+            .chain(posts)
+            .collect();
+
         if turn.is_quiet {
             turns.quiet_calls.push(turns.calls);
         }
-        if !asked.is_empty() {
+        if !changes.is_empty() {
             turns.stirred = now;
         }
+
         if now >= lasts.saturating_sub(QUIET_AT_THE_END) {
-            turns.unrest.extend(asked);
+            turns.unrest.extend(changes);
             // A failed action is retried after a pause, which is no fault.
             let left = lasts.saturating_sub(now);
             let is_storm = self.faults.is_none();
@@ -718,14 +763,16 @@ impl Hooks for Recorder {
                 turns.unrest.clear();
             }
         }
+
         if !report.published.status.operations.is_empty() {
             turns.busy = Some(now);
         }
         turns.count += 1;
         self.watch.turned(&report.published);
         turns.status = Some(report.status().clone());
+
         let broken =
-            !stage.world().tally().promises_broken.is_empty() || self.watch.found_something();
+            !simulation.world().tally().promises_broken.is_empty() || self.watch.found_something();
         let calm = self.calm_from.is_some_and(|earliest| now >= earliest)
             && !turn.more_to_come
             && now >= turns.stirred + QUIET_AT_THE_END
@@ -750,9 +797,12 @@ fn changes_by(status: &Status, until: Timestamp) -> bool {
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.
 fn last_half_hour_begins(status: &Status) -> bool {
-    let mut ends =
-        status.hosts.iter().flat_map(|host| &host.reasons).filter_map(|reason| reason.until);
-    ends.any(|end| (status.at - A_MOMENT..=status.at).contains(&(end - SHORT_STAY)))
+    status
+        .hosts
+        .iter()
+        .flat_map(|host| &host.reasons)
+        .filter_map(|reason| reason.until)
+        .any(|end| (status.at - A_MOMENT..=status.at).contains(&(end - SHORT_STAY)))
 }
 
 /// The actual state of the simulated cluster.

@@ -44,9 +44,11 @@ pub fn written(events: &[Line], journaled: &[Line]) -> String {
 /// Some of the lines in which two texts differ, for readers without a diff tool.
 pub fn difference(expected: &str, found: &str) -> String {
     const SHOWN: usize = 12;
-    let (expected, found): (Vec<&str>, Vec<&str>) =
-        (expected.lines().collect(), found.lines().collect());
+
+    let expected: Vec<&str> = expected.lines().collect();
+    let found: Vec<&str> = found.lines().collect();
     let same = expected.iter().zip(&found).take_while(|(a, b)| a == b).count();
+
     let show = |sign: &str, lines: &[&str]| -> String {
         lines.iter().skip(same).take(SHOWN).map(|line| format!("{sign} {line}\n")).collect()
     };

@@ -36,6 +36,7 @@ fn check_with_skipped_turns(test: impl Fn(Pace) -> Result<(), Failed>) -> Result
     if test(Pace::Close).is_err() {
         return Err(failure);
     }
+
     Err(format!(
         "{}\nThe story passes at the close pace. If a step only came late, add the comment \
          `{NEEDS_CLOSE_PACE}.` to it. A broken safety rule is a bug at any pace.",

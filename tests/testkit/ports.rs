@@ -12,12 +12,14 @@ const PORTS_A_PROGRAM: u32 = 101;
 /// A loopback address at which nothing listens, and which no other test of this program gets.
 pub fn free_address() -> SocketAddr {
     static TRIED: AtomicU32 = AtomicU32::new(0);
-    let mut free = (0..PORTS).filter_map(|_| {
-        let next = std::process::id() * PORTS_A_PROGRAM + TRIED.fetch_add(1, Ordering::Relaxed);
-        let port = u16::try_from(FIRST_PORT + next % PORTS).ok()?;
-        TcpListener::bind((Ipv4Addr::LOCALHOST, port))
-            .and_then(|listener| listener.local_addr())
-            .ok()
-    });
-    free.next().expect("a port is free")
+
+    (0..PORTS)
+        .find_map(|_| {
+            let next = std::process::id() * PORTS_A_PROGRAM + TRIED.fetch_add(1, Ordering::Relaxed);
+            let port = u16::try_from(FIRST_PORT + next % PORTS).ok()?;
+            TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+                .and_then(|listener| listener.local_addr())
+                .ok()
+        })
+        .expect("a port is free")
 }

@@ -27,6 +27,7 @@ impl Running {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the program starts");
+
         let (sender, lines) = channel();
         let streams: [Box<dyn Read + Send>; 2] = [
             Box::new(child.stdout.take().expect("piped")),
@@ -35,11 +36,14 @@ impl Running {
         for stream in streams {
             let sender = sender.clone();
             std::thread::spawn(move || {
-                let mut lines = BufReader::new(stream).lines().map_while(Result::ok);
                 // Sending fails once the test has dropped the receiver.
-                let _ = lines.try_for_each(|line| sender.send(line));
+                let _ = BufReader::new(stream)
+                    .lines()
+                    .map_while(Result::ok)
+                    .try_for_each(|line| sender.send(line));
             });
         }
+
         Running { child, lines, seen: Vec::new() }
     }
 

@@ -35,11 +35,15 @@ pub fn of(
     if is_full() || arguments.filter.is_some() {
         return trials;
     }
-    let mark = |(at, trial): (usize, Trial)| {
-        let is_ignored = trial.has_ignored_flag() || !in_sample(at, trial.name());
-        trial.with_ignored_flag(is_ignored)
-    };
-    trials.into_iter().enumerate().map(mark).collect()
+
+    trials
+        .into_iter()
+        .enumerate()
+        .map(|(at, trial)| {
+            let is_ignored = trial.has_ignored_flag() || !in_sample(at, trial.name());
+            trial.with_ignored_flag(is_ignored)
+        })
+        .collect()
 }
 
 /// Marks all trials as ignored if this machine lacks something that they need. With `CI=true` they
@@ -48,10 +52,13 @@ pub fn unless_missing(missing: Option<&str>, trials: Vec<Trial>) -> Vec<Trial> {
     let Some(why) = missing else { return trials };
     // tests/run reads this line. Standard output is reserved for the list of tests.
     eprintln!("skipped: {why}");
+
     let is_ci = std::env::var_os("CI").is_some_and(|ci| ci == "true");
-    let replace = |trial: Trial| {
-        let why = why.to_owned();
-        Trial::test(trial.name(), move || Err(why.into())).with_ignored_flag(!is_ci)
-    };
-    trials.into_iter().map(replace).collect()
+    trials
+        .into_iter()
+        .map(|trial| {
+            let why = why.to_owned();
+            Trial::test(trial.name(), move || Err(why.into())).with_ignored_flag(!is_ci)
+        })
+        .collect()
 }

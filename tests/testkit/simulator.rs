@@ -17,6 +17,7 @@ impl Simulator {
         if !options.contains(&"--magic") {
             spot.args(["--magic", "127.0.0.1:0"]);
         }
+
         let mut process = Running::start(spot);
         process.says("serving until");
         Simulator { process }
@@ -24,9 +25,15 @@ impl Simulator {
 
     /// The `spot.yaml` that it has printed, without a final line break.
     pub fn config(&self) -> String {
-        let lines = self.process.seen.iter().map(String::as_str);
-        let lines = lines.skip_while(|line| *line != "hosts:").take_while(|line| !line.is_empty());
-        let config = Vec::from_iter(lines).join("\n");
+        let config = self
+            .process
+            .seen
+            .iter()
+            .map(String::as_str)
+            .skip_while(|line| *line != "hosts:")
+            .take_while(|line| !line.is_empty())
+            .collect::<Vec<_>>()
+            .join("\n");
         assert!(config.contains("\nwake_only"), "packets would leave this machine:\n{config}");
         config
     }
@@ -48,7 +55,12 @@ impl Simulator {
 
     /// A word of the line that it has printed with this beginning, counted from 0.
     pub fn word(&self, beginning: &str, nth: usize) -> String {
-        let line = self.process.seen.iter().find(|line| line.starts_with(beginning));
-        line.and_then(|line| line.split_whitespace().nth(nth)).expect(beginning).to_owned()
+        self.process
+            .seen
+            .iter()
+            .find(|line| line.starts_with(beginning))
+            .and_then(|line| line.split_whitespace().nth(nth))
+            .expect(beginning)
+            .to_owned()
     }
 }

@@ -108,6 +108,7 @@ pub fn drawn(seed: u64) -> Drawn {
     let storage = if matches!(shape, "stock" | SINGLE) { "local-lvm" } else { "nas" };
     let disks = json!([{ "storage": storage }]);
     let night = (random.u8(..8) == 0).then(|| NIGHTS[random.usize(..NIGHTS.len())]);
+
     let mut guests = vec![desktop(&mut random)];
     let features = Features::of(seed);
     if features.has(Feature::Batch) {
@@ -120,6 +121,7 @@ pub fn drawn(seed: u64) -> Drawn {
     if features.has(Feature::InUse) {
         guests.push(in_use::guest(&disks, sleeper(shape)));
     }
+
     let mut world = json!({ "shape": shape, "seed": seed, "guests": guests });
     if let Some(night) = night {
         world["start"] = night.into();
@@ -135,15 +137,18 @@ pub fn drawn(seed: u64) -> Drawn {
     if let Some(weakness) = weakness {
         weakness.add_guest(&mut world, &disks);
     }
+
     let policies = policies(&mut random, shape, night.is_some(), &features);
     let mut drawn =
         Drawn { seed, shape, features: features.clone(), world, policies, rows: Vec::new() };
     let whole = drawn.world(&[]);
     let hosts: Vec<HostName> = whole.hosts().map(|host| host.name.clone()).collect();
+
     let faults = random.usize(1..=FAULTS_AT_MOST);
     let scope = FaultScope::over(&whole, STORM, faults);
     let possible = |line: &Scripted| shape != SINGLE || !needs_cluster(&line.event);
     let faults = draw_faults(seed, &scope).into_iter().filter(possible).map(Row::Fault);
+
     let mut happens = wishes(&mut random, &hosts);
     if features.has(Feature::Visits) {
         happens.extend(visits(seed, &hosts));
@@ -165,9 +170,13 @@ pub fn drawn(seed: u64) -> Drawn {
     }
     let beside: Vec<HostName> = whole.machines().map(|machine| machine.name.clone()).collect();
     if features.has(Feature::Machines) {
-        let asked = wishes(&mut Rng::with_seed(seed ^ 0xba5e), &beside).into_iter();
-        happens.extend(asked.filter(|(_, event)| matches!(event, Event::Asked { .. })));
+        happens.extend(
+            wishes(&mut Rng::with_seed(seed ^ 0xba5e), &beside)
+                .into_iter()
+                .filter(|(_, event)| matches!(event, Event::Asked { .. })),
+        );
     }
+
     let faults = faults.chain(
         draw_machine_faults(seed, &whole, STORM, MACHINE_FAULTS).into_iter().map(Row::Fault),
     );
@@ -185,6 +194,7 @@ pub fn drawn(seed: u64) -> Drawn {
     if let Some(weakness) = weakness {
         drawn.rows.extend(weakness.faults(seed, STORM).into_iter().map(Row::Fault));
     }
+
     drawn
 }
 
@@ -204,12 +214,15 @@ impl Drawn {
 
     /// The home with these rows of its storm.
     fn home(&self, rows: &[Row]) -> Home {
-        let happens = rows.iter().filter_map(|row| match row {
-            Row::Fault(_) => None,
-            Row::Happens(at, event) => Some((*at, event.clone())),
-        });
-        let mut events: Vec<(Duration, Event)> = happens.collect();
+        let mut events: Vec<(Duration, Event)> = rows
+            .iter()
+            .filter_map(|row| match row {
+                Row::Fault(_) => None,
+                Row::Happens(at, event) => Some((*at, event.clone())),
+            })
+            .collect();
         events.sort_by_key(|(at, _)| *at);
+
         Home {
             name: format!("seed {} over {}", self.seed, self.shape),
             world: self.world(rows),
@@ -226,6 +239,7 @@ impl Drawn {
     fn world(&self, rows: &[Row]) -> World {
         let text = serde_yaml::to_string(&self.world).expect("a world is plain");
         let mut world = World::read(&text).expect("the shapes are sound");
+
         let faults = rows.iter().filter_map(|row| match row {
             Row::Fault(line) => Some(line.clone()),
             Row::Happens(..) => None,
@@ -247,6 +261,7 @@ fn used(seed: u64, hosts: &[HostName]) -> Vec<Row> {
         let load = |share| Load { guest: Some(MOVES), cpu: Some(share), ..Load::default() };
         let full = |share| Load { host: Some("host1".into()), cpu: Some(share), ..Load::default() };
         let mut row = |at, event| rows.push(Row::Fault(Scripted::after(at, event)));
+
         match random.u8(..4) {
             0 => row(after, Fault::Knock(Subject::Guest(MOVES))),
             1 => row(after, Fault::Knock(Subject::Host(host))),
@@ -274,15 +289,18 @@ fn add_machines(world: &mut Value, host: &str) {
         json!({ "name": "pbs", "kind": "pbs", "content": "backup", "shared": true, "served_by": "backup" }),
         json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by": "filer", "hosts": [host] }),
     ]);
+
     let hosts = world["hosts"].as_array_mut().expect("every shape has hosts");
     let host =
         hosts.iter_mut().find(|entry| entry["name"] == host).expect("the shape has this host");
-    (host["bmc"], host["plug"]) = (true.into(), true.into());
+    host["bmc"] = true.into();
+    host["plug"] = true.into();
 }
 
 /// The policy of such a home.
 fn with_machines(written: &str, host: &str) -> String {
     let mut policy: Value = serde_yaml::from_str(written).expect("the policies are YAML");
+
     let wake = |by: &[&str]| json!({ "by": by, "proven": true });
     let hosts = &mut policy["hosts"];
     let bmc = format!("bmc-{host}");
@@ -294,6 +312,7 @@ fn with_machines(written: &str, host: &str) -> String {
         "tier": "medium", "mac": "a8:a1:59:00:00:08", "wake": wake(&["plug-filer", "packet"]),
         "serves": [{ "storage": "tank", "busy_when": "guests" }],
     });
+
     let rule =
         json!({ "name": "backups", "hosts": ["backup"], "for_backups": { "storage": "pbs" } });
     policy["policies"].as_array_mut().expect("every shape has policies").push(rule);
@@ -327,6 +346,7 @@ fn batch_rows(seed: u64, hosts: &[HostName]) -> Vec<Row> {
                 ..Load::default()
             })
         };
+
         match random.u8(..4) {
             0 | 1 => row(after, Fault::HibernationFails(HIBERNATED)),
             2 => row(after, Fault::ForgetTasks(host)),
@@ -361,6 +381,7 @@ fn policies(
     let mut written = std::fs::read_to_string(Path::new(&file)).expect("the shape has a policy");
     let host = sleeper(shape);
     let alone = shape == SINGLE;
+
     if by_night {
         written = written.replace("0 8-10", "0 1-3").replace("30 8", "30 1");
         // No window may open in the morning, when the home must have settled.
@@ -412,6 +433,7 @@ fn policies(
             written = with_overflow(&written, "memory");
         }
     }
+
     let otherwise = match random.u8(..8) {
         0 => Some("shutdown"),
         1 => Some("{ hibernate: { else: shutdown } }"),
@@ -423,6 +445,7 @@ fn policies(
         let own = format!("], otherwise: {otherwise} }}");
         written = written.replace("], otherwise: shutdown }", &own).replace(", host1] }", &own);
     }
+
     if features.has(Feature::InUse) {
         written = written.replace("guests:\n", &in_use::rule(host, &mut random.clone()));
     }
@@ -437,6 +460,7 @@ fn policies(
     if features.has(Feature::Fragile) && !alone {
         written = written.replace("guests:\n", fragile::RULE);
     }
+
     written += match random.u8(..16) {
         0 => "quorum: { spare: 1, qnetd: outside }\n",
         1 => "quorum: { evidence: configured, qnetd: outside }\n",
@@ -444,6 +468,7 @@ fn policies(
         3 => "",
         _ => "quorum: { qnetd: outside }\n",
     };
+
     let later = written.replace("for: 25m", "for: 40m").replace("min_on: 5m", "min_on: 10m");
     let sound = |text: &str| {
         let text = if features.has(Feature::Machines) {
@@ -488,6 +513,7 @@ fn wishes(random: &mut Rng, hosts: &[HostName]) -> Vec<(Duration, Event)> {
             because: None,
             alone: false,
         };
+
         match random.u8(..10) {
             0 => wish(at, up(vec![host])),
             1 => {
@@ -532,11 +558,12 @@ fn wishes(random: &mut Rng, hosts: &[HostName]) -> Vec<(Duration, Event)> {
 /// the last window has closed, so that most of them come while nothing is in progress.
 fn restarts(seed: u64) -> Vec<(Duration, Event)> {
     let mut random = Rng::with_seed(seed ^ 0x2e57a27);
-    let restart = |_| {
-        let at = Duration::from_secs(random.u64(..OVER.as_secs()));
-        (at, Event::Down { lasting: Duration::from_secs(random.u64(1..10)) })
-    };
-    (0..RESTARTS).map(restart).collect()
+    (0..RESTARTS)
+        .map(|_| {
+            let at = Duration::from_secs(random.u64(..OVER.as_secs()));
+            (at, Event::Down { lasting: Duration::from_secs(random.u64(1..10)) })
+        })
+        .collect()
 }
 
 /// Visitors that use a guest or host for a while. They have their own random numbers, so that the
@@ -547,8 +574,11 @@ fn visits(seed: u64, hosts: &[HostName]) -> Vec<(Duration, Event)> {
     let door = if random.bool() { home::GUEST_DOOR.to_owned() } else { host.to_string() };
     let began = random.u64(..STORM.as_secs() / 2);
     let length = random.u64(..STORM.as_secs() / 2);
-    let times = (began..=began + length).step_by(240).map(Duration::from_secs);
-    times.map(|at| (at, Event::Visit { door: door.clone() })).collect()
+
+    (began..=began + length)
+        .step_by(240)
+        .map(|at| (Duration::from_secs(at), Event::Visit { door: door.clone() }))
+        .collect()
 }
 
 /// Builds start and end, some within minutes, and the mains fail for a while; neither signal can
@@ -563,11 +593,13 @@ fn signals(seed: u64) -> Vec<(Duration, Event)> {
         drawn.push((at, Event::Signal { name: "builds", value }));
         at += if random.bool() { 60 } else { random.u64(60..2_400) };
     }
+
     let fails = random.u64(..STORM.as_secs() / 2);
     let back = fails + random.u64(30..3_600);
     drawn.push((fails, Event::Signal { name: "mains", value: Some("battery") }));
     drawn.push((back, Event::Signal { name: "mains", value: Some("online") }));
     drawn.push((STORM.as_secs(), Event::Signal { name: "builds", value: Some("0") }));
+
     drawn.into_iter().map(|(at, event)| (Duration::from_secs(at), event)).collect()
 }
 
@@ -600,11 +632,13 @@ fn prices_and_bookings(seed: u64, hosts: &[HostName], start: Timestamp) -> Vec<(
         let listed = at();
         let booked = at();
         let later = at();
+
         let period = |quarter: u32| {
             let from = start + QUARTER * quarter;
             Period { from, until: from + QUARTER, value: random.f64() }
         };
         drawn.push((listed, Event::Prices((0..48).map(period).collect())));
+
         let ask = Command::Up {
             hosts: vec![hosts[random.usize(..hosts.len())].clone()],
             guest: None,
@@ -627,6 +661,7 @@ impl Row {
             Value::String(word) => word.clone(),
             other => other.to_string(),
         };
+
         match self {
             Row::Fault(line) => match &line.event {
                 Fault::Answers(fault) => match &fault.how {
@@ -657,6 +692,7 @@ impl std::fmt::Display for Row {
             Row::Happens(after, event) => (after, event),
         };
         let after = format!("{}s", after.as_secs());
+
         let line = match what {
             Event::Asked { ask, by, .. } => json!({ "after": after, "ask": ask, "by": by }),
             Event::Visit { door } => json!({ "after": after, "door": door }),

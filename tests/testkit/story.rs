@@ -39,6 +39,7 @@ pub fn shaped(mut over: Value) -> Value {
     };
     let shape = shape.as_str().expect("a shape has a name");
     let mut world = yaml(&crate::root().join(format!("src/story/shapes/{shape}.yaml")));
+
     for (key, value) in over.as_object().expect("a world is a map") {
         let name = if key == "guests" { "vmid" } else { "name" };
         match (world.get_mut(key), value) {

@@ -67,6 +67,7 @@ impl Own {
             if is_needed && !host.testing_wake {
                 self.needed.insert(host.name.clone());
             }
+
             let now = (host.since, Vec::new());
             let (since, ran) = self.ran.entry(host.name.clone()).or_insert(now);
             // The host is off, or was off and is back.
@@ -107,9 +108,9 @@ impl Watch {
     }
 
     /// A request for the coming turn.
-    pub fn asked(&self, ask: &Command) {
+    pub fn asked(&self, command: &Command) {
         let mut own = self.own.borrow_mut();
-        match ask {
+        match command {
             Command::Freeze { host } => drop(self.frozen.borrow_mut().insert(host.clone())),
             Command::Unfreeze { host } => drop(self.frozen.borrow_mut().remove(host)),
             Command::Down { hosts, .. } => own.needed.retain(|host| !hosts.contains(host)),
@@ -158,6 +159,7 @@ impl Watch {
                 return;
             }
         }
+
         if !self.is_meant(request) {
             self.find("intent", format!("{request} left before its intent was on disk"));
         }
@@ -187,6 +189,7 @@ impl Watch {
                 false
             }
         };
+
         if strange {
             self.find("own", format!("{request} undoes a manual change"));
         }
@@ -209,8 +212,7 @@ impl Watch {
         let query = "SELECT EXISTS (SELECT 1 FROM entries WHERE kind = 'lease_granted'
              AND json_extract(entry, '$.claim') IN ('knock', 'door')
              AND json_extract(entry, '$.guest') = ?1)";
-        let found = reader.query_row(query, [guest.0], |row| row.get(0));
-        found.expect("the journal can be read")
+        reader.query_row(query, [guest.0], |row| row.get(0)).expect("the journal can be read")
     }
 
     fn is_meant(&self, request: &Request) -> bool {
@@ -219,6 +221,7 @@ impl Watch {
         let request = serde_json::to_value(request).expect("a request is plain");
         let mut left_by = self.left_by.borrow_mut();
         let last = left_by.entry(request.to_string()).or_insert(0);
+
         let query = "SELECT seq, json_extract(entry, '$.event.request') FROM entries
              WHERE kind = 'progress' AND json_extract(entry, '$.event.event') = 'intended'
              AND seq > ?1 ORDER BY seq DESC LIMIT ?2";
@@ -228,6 +231,7 @@ impl Watch {
                 Ok((row.get(0)?, row.get::<_, String>(1)?))
             })
             .expect("the journal can be read");
+
         let means = |text: &str| {
             serde_json::from_str::<serde_json::Value>(text).is_ok_and(|meant| meant == request)
         };
@@ -235,6 +239,7 @@ impl Watch {
             .map(|row| row.expect("an intent is a number and a text"))
             .filter_map(|(seq, text)| means(&text).then_some(seq))
             .collect();
+
         // The oldest one, because one turn may contain the same intent twice.
         let Some(intent) = meant.last() else { return false };
         *last = *intent;
@@ -244,9 +249,10 @@ impl Watch {
     /// Checks the status after a turn.
     pub fn turned(&self, published: &Published) {
         let Published { status, plan, .. } = published;
-        let frozen = status.hosts.iter().filter(|host| host.frozen).map(|host| host.name.clone());
-        *self.frozen.borrow_mut() = frozen.collect();
+        *self.frozen.borrow_mut() =
+            status.hosts.iter().filter(|host| host.frozen).map(|host| host.name.clone()).collect();
         self.own.borrow_mut().look(status);
+
         if all_held(status) {
             return;
         }
@@ -254,6 +260,7 @@ impl Watch {
             if host.tier.is_some() && host.reasons.is_empty() {
                 self.find("reasons", format!("{} is {} for no reason", host.name, host.state));
             }
+
             // Begun, or planned while the safety check still waits for evidence.
             let under_way = status.operations.iter().any(|operation| operation.host == host.name)
                 || plan.moves.iter().any(|planned| planned.host == host.name);
@@ -280,6 +287,7 @@ pub fn is_idle(published: &Published) -> bool {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
         host.lease.is_none() && !ends && !undone(host) && !host.state.is_in_transition()
     };
+
     status.operations.is_empty()
         && plan.moves.is_empty()
         && plan.holds.iter().all(|hold| hold.until.is_none())
@@ -306,12 +314,17 @@ pub fn left_undone(status: &Status) -> Vec<String> {
     if all_held(status) {
         return Vec::new();
     }
+
     // At the end, hosts must have reached the wanted state.
     let late = |host: &HostView| {
         host.desired.is_some() && host.holds.is_empty() && host.state.is_in_transition()
     };
-    let undone = status.hosts.iter().filter(|host| undone(host) || late(host));
-    undone.map(|host| format!("{} is {} without a word why", host.name, host.state)).collect()
+    status
+        .hosts
+        .iter()
+        .filter(|host| undone(host) || late(host))
+        .map(|host| format!("{} is {} without a word why", host.name, host.state))
+        .collect()
 }
 
 /// At the end: operations that are still open without a reason.
@@ -320,9 +333,13 @@ pub fn never_ended(status: &Status) -> Vec<String> {
         all_held(status)
             || status.hosts.iter().any(|shown| shown.name == *host && !shown.holds.is_empty())
     };
-    let open = status.operations.iter().filter(|operation| !told(&operation.host));
-    open.map(|operation| {
-        format!("`{}` has not ended since {}", operation.purpose.0, operation.since)
-    })
-    .collect()
+
+    status
+        .operations
+        .iter()
+        .filter(|operation| !told(&operation.host))
+        .map(|operation| {
+            format!("`{}` has not ended since {}", operation.purpose.0, operation.since)
+        })
+        .collect()
 }

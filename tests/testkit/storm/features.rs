@@ -61,8 +61,12 @@ impl Features {
     pub fn of(seed: u64) -> Features {
         // Random numbers of their own, so that a new feature does not change the faults.
         let mut random = Rng::with_seed(seed ^ 0xfea7_0000_0000);
-        let drawn = ONE_IN.iter().filter(|(_, one_in)| random.u32(..*one_in) == 0);
-        Features(drawn.map(|(feature, _)| *feature).collect())
+        let drawn = ONE_IN
+            .iter()
+            .filter(|(_, one_in)| random.u32(..*one_in) == 0)
+            .map(|(feature, _)| *feature)
+            .collect();
+        Features(drawn)
     }
 
     pub fn has(&self, feature: Feature) -> bool {

@@ -43,9 +43,12 @@ impl Weakness {
             Weakness::Crashes => json!({ "kind": "vm" }),
             Weakness::StoppedUnderHa => json!({ "kind": "vm", "ha": "started" }),
         };
-        (guest["vmid"], guest["name"]) = (json!(GUEST), json!("fragile"));
-        (guest["host"], guest["memory_mib"]) = (json!("host1"), json!(512));
+        guest["vmid"] = json!(GUEST);
+        guest["name"] = json!("fragile");
+        guest["host"] = json!("host1");
+        guest["memory_mib"] = json!(512);
         guest["disks"] = disks.clone();
+
         world["guests"].as_array_mut().expect("every shape has guests").push(guest);
     }
 

@@ -48,6 +48,7 @@ pub fn loads(seed: u64, within: Duration) -> Vec<Scripted> {
         let every = Span(Duration::from_mins(4));
         let lasting = Span(Duration::from_mins(1));
         let bursts = random.bool().then_some(Bursts { every, lasting });
+
         let busy = Load {
             guest,
             cpu: Some(Share(0.5)),
@@ -57,6 +58,7 @@ pub fn loads(seed: u64, within: Duration) -> Vec<Scripted> {
         };
         let quiet =
             Load { guest, cpu: Some(Share(0.01)), network: Some(Rate(0)), ..Load::default() };
+
         lines.push(Scripted::after(begins, Event::Load(busy)));
         lines.push(Scripted::after(begins + Duration::from_secs(lasts), Event::Load(quiet)));
     }
