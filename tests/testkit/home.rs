@@ -10,11 +10,11 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{Backend, Call, Method};
+use spot_backend::{Backend, Call, Clock, Method};
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Request, RequestResult};
-use spot_model::{Door, DoorTarget, Here, Mode, Period, SignalValues, Vmid};
-use spot_planner::ledger::Entry;
+use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
+use spot_planner::ledger::{Entry, Lease, Ledger};
 use spot_planner::status::Status;
 use spot_policy::{GuestRule, GuestTraits, Policy, SHORT_STAY};
 use spot_pve::PveBackend;
@@ -365,6 +365,8 @@ struct Recorder {
     turns: RefCell<Turns>,
 }
 
+type LeasesByHost = BTreeMap<HostName, Vec<Lease>>;
+
 /// The totals of all turns.
 #[derive(Default)]
 struct Turns {
@@ -380,6 +382,8 @@ struct Turns {
     put_off: usize,
     /// When work was last in progress.
     busy: Option<Duration>,
+    /// The leases after the last turn.
+    leases: LeasesByHost,
 }
 
 impl Recorder {
@@ -728,12 +732,15 @@ impl Hooks for Recorder {
         let report = turn.report;
         let mut lasts = lasts;
 
+        let earlier_leases = std::mem::replace(&mut turns.leases, leases_in(turn.store.ledger()));
+        // The status has the time of the observation, and a lease may expire later in the turn.
+        let turn_ended = simulation.clock.now().civil;
         let posts = self.posts.borrow()[self.posted.get()..].to_vec();
         let changes: Vec<String> = report
             .entries
             .iter()
             .map(|stored| &stored.entry)
-            .filter(|entry| !only_records_time(entry))
+            .filter(|entry| !only_records_time(entry, &earlier_leases, turn_ended))
             .map(ToString::to_string)
             .chain(posts)
             .collect();
@@ -781,11 +788,27 @@ impl Hooks for Recorder {
     }
 }
 
+fn leases_in(ledger: &Ledger) -> LeasesByHost {
+    ledger.hosts.iter().map(|(host, record)| (host.clone(), record.leases.clone())).collect()
+}
+
 /// Energy and hours are counted for ever. The lease of a host that was shut down manually expires
 /// without having been announced.
-fn only_records_time(entry: &Entry) -> bool {
-    matches!(entry, Entry::EnergyCounted { .. } | Entry::OnFor { .. })
-        || matches!(entry, Entry::LeaseEnded { why, .. } if why == "it has expired")
+fn only_records_time(entry: &Entry, earlier_leases: &LeasesByHost, now: Timestamp) -> bool {
+    match entry {
+        Entry::EnergyCounted { .. } | Entry::OnFor { .. } => true,
+        Entry::LeaseEnded { host, by: Some(by), guest, ended_by: None, undone: false, .. } => {
+            // One entry ends all leases of a holder for a guest, and is written for the last one.
+            earlier_leases
+                .get(host)
+                .into_iter()
+                .flatten()
+                .rfind(|lease| lease.by == *by && lease.guest == *guest)
+                .and_then(|lease| lease.until)
+                .is_some_and(|until| until <= now)
+        }
+        _ => false,
+    }
 }
 
 /// Whether something is in progress, or a pause or a host's reason ends by `until`.
