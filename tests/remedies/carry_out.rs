@@ -62,6 +62,7 @@ pub fn trials() -> Vec<Trial> {
     let path = spot_testkit::root().join("tests/remedies/cases.yaml");
     let text = std::fs::read_to_string(path).expect("the cases can be read");
     let file: CaseFile = serde_yaml::from_str(&text).expect("the cases are valid");
+
     let trial = |(name, case): (&String, &Case)| {
         let name = name.clone();
         let mut case = case.clone();
@@ -76,8 +77,9 @@ pub fn trials() -> Vec<Trial> {
 }
 
 fn rows() -> impl Iterator<Item = (String, Row)> {
-    let tables = TABLES.into_iter().filter(|(table, _)| OF_BLOCKS.contains(table));
-    tables
+    TABLES
+        .into_iter()
+        .filter(|(table, _)| OF_BLOCKS.contains(table))
         .flat_map(|(table, rows)| rows.iter().map(move |row| (format!("{table} {}", row.0), *row)))
 }
 
@@ -91,35 +93,42 @@ fn is_complete(file: &CaseFile) -> Result<(), Failed> {
             faults.push(format!("add `{name}` to tests/remedies/cases.yaml: {remedy}"));
         }
     }
-    let listed = file.not_played.keys().filter(|name| rows().all(|(row, _)| row != **name));
-    faults.extend(listed.map(|name| format!("no table has the row `{name}`")));
+
+    let unknown = file.not_played.keys().filter(|name| rows().all(|(row, _)| row != **name));
+    faults.extend(unknown.map(|name| format!("no table has the row `{name}`")));
     if faults.is_empty() { Ok(()) } else { Err(faults.join("\n").into()) }
 }
 
 fn helps(name: &str, case: &Case) -> Result<(), Failed> {
     let (_, row) = rows().find(|(row, _)| row == name).ok_or("no table has this row")?;
     let alone = play(case, None)?;
-    let block = alone.shown.iter().find(|block| is_of(block, row));
-    let block = block.ok_or_else(|| format!("the block is not among {:#?}", alone.shown))?;
+    let block = alone
+        .shown
+        .iter()
+        .find(|block| is_of(block, row))
+        .ok_or_else(|| format!("the block is not among {:#?}", alone.shown))?;
+
     let stands = |blocks: &[BlockView]| {
         // The warning before a backup becomes the report after it.
         let same = |code: &BlockCode| {
             *code == block.code
                 || block.code == BlockCode::BackupHeldOff && *code == BlockCode::BackupFailed
         };
-        let about = |other: &&BlockView| (&other.host, other.guest) == (&block.host, block.guest);
-        blocks.iter().filter(about).any(|other| same(&other.code))
+        blocks
+            .iter()
+            .filter(|other| other.host == block.host && other.guest == block.guest)
+            .any(|other| same(&other.code))
     };
     if !stands(&alone.last) {
         return Err("the block ends by itself, so the case shows nothing".into());
     }
+
     let mut events = commands(&format!("{} {}", block.sentence, block.remedy));
     // Where the owner chooses the host, the case does.
     events.retain(|event| event["up"] != "HOST" || !case.commands.contains_key("spot up HOST"));
-    let lines = policy_lines(&block.remedy).into_iter();
-    events.extend(
-        lines.map(|line| json!({ "policy": with_line(&case.story["policy"], block, line) })),
-    );
+    for line in policy_lines(&block.remedy) {
+        events.push(json!({ "policy": with_line(&case.story["policy"], block, line) }));
+    }
     for (command, event) in &case.commands {
         if !block.remedy.contains(command.as_str()) {
             return Err(format!("`{command}` is not in the remedy: {}", block.remedy).into());
@@ -129,6 +138,7 @@ fn helps(name: &str, case: &Case) -> Result<(), Failed> {
     if events.is_empty() {
         return Err(format!("there is nothing to carry out in: {}", block.remedy).into());
     }
+
     for event in events {
         let outcome = play(case, Some(event.clone()))?;
         if stands(&outcome.last) || !outcome.failed.is_empty() {
@@ -195,7 +205,7 @@ impl Hooks for BlockLog {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -208,26 +218,31 @@ fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
     let mut story = case.story.clone();
     let mut then = case.then.clone();
     if let Some(mut event) = remedy {
-        let own =
-            case.except_after.iter().find(|(command, _)| event.get(command.as_str()).is_some());
-        then = own.map_or(then, |(_, expected)| expected.clone());
+        then = case
+            .except_after
+            .iter()
+            .find(|(command, _)| event.get(command.as_str()).is_some())
+            .map_or(then, |(_, expected)| expected.clone());
         event["at"] = case.at.as_str().into();
         story["events"].as_array_mut().expect("the base has events").push(event);
     }
     then.insert("at".into(), story["ends"].clone());
     // The first expectation only gives the time of `at`.
     story["expect"] = json!([{ "at": case.at, "at_most": { "moves": u32::MAX } }, then]);
+
     let file = PolicyFile { name: "case.yaml".into(), text: story.to_string() };
     let reading = Story::read(&file, &no_bundles);
     // A policy that `spot` refuses is only a warning in a story.
     let story = if reading.faults.is_empty() { reading.story } else { None };
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
+
     let log = Rc::new(BlockLog {
         begins: Moment { civil: story.times.begins, monotonic: Duration::ZERO },
         journal: serde_json::from_value::<Option<_>>(case.journal.clone())?.unwrap_or_default(),
         turns: RefCell::default(),
     });
     let (record, _) = block_on_local(record_beside(&story, &log));
+
     let turns = log.turns.take();
     let blocks_at = |at: Duration| {
         turns.iter().rfind(|(began, _)| *began <= at).map(|(_, blocks)| blocks.clone())

@@ -5,9 +5,11 @@ use spot_messages::Verb;
 
 /// The commands of `spot` that change something, as events of a story.
 pub fn commands(remedy: &str) -> Vec<Value> {
-    let words =
-        remedy.split(' ').map(|word| word.trim_matches(['`', ',', ';', '(', ')', '[', ']']));
-    let words: Vec<&str> = words.collect();
+    let words: Vec<&str> = remedy
+        .split(' ')
+        .map(|word| word.trim_matches(['`', ',', ';', '(', ')', '[', ']']))
+        .collect();
+
     let command = |at: usize| match &words[at..] {
         ["spot", "up", "--guest", guest, ..] => Some(json!({ "up": guest })),
         ["spot", "up", host, "--for", length, ..] => Some(json!({ "up": host, "for": length })),

@@ -76,6 +76,7 @@ impl AcceptedHome {
             host["state"] = json!("on");
             host.as_object_mut().unwrap().remove("wol");
         }
+
         let here =
             if world["standalone"] == true { Here::Outside } else { Here::Host("host1".into()) };
         let cluster = World::read(&world.to_string()).unwrap();
@@ -84,17 +85,20 @@ impl AcceptedHome {
         let ledger = Default::default();
         let setting = Setting { here: here.clone(), doors: BTreeMap::new(), ledger, zone };
         let home = Home::new(findings, files, setting).and_then(Home::with_rules_for_tags).unwrap();
+
         let mut answers =
             Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
         answer(&home, &mut answers);
         let home = home.with_answers(&answers).unwrap();
         let advice = WholeAdvice::proposing(&home, &answers).unwrap();
         let screen = AdviceSummary::of(&home, &advice, answers.mover);
+
         let Proposal { text, notes, .. } = advice.proposal.unwrap();
         let mut policy: Value = serde_yaml::from_str(&text).unwrap();
         for host in screen.hosts.iter().filter(|host| host.can_sleep) {
             policy["hosts"][host.name.as_str()]["wake"] = json!({ "proven": true });
         }
+
         // Use prolongs the hours, as the screen says, so nobody uses a guest in the three days.
         world["guests"]
             .as_array_mut()
@@ -106,9 +110,12 @@ impl AcceptedHome {
 
     /// What contradicts the screen from the minute `since` on, and all warnings.
     fn surprises(&self, events: Value, since: usize) -> Vec<String> {
-        let hosts = self.screen.hosts.iter();
-        let expect =
-            Vec::from_iter(hosts.flat_map(|host| expectations(&host.name, &host.hours, since)));
+        let expect: Vec<_> = self
+            .screen
+            .hosts
+            .iter()
+            .flat_map(|host| expectations(&host.name, &host.hours, since))
+            .collect();
         let story = json!({
             "home": "accepted", "policy": self.policy, "begins": moment(BEGINS),
             "events": events, "ends": moment(ENDS), "expect": expect,
@@ -126,6 +133,7 @@ impl AcceptedHome {
         let read =
             Story::read(&PolicyFile { name: "a.yaml".into(), text: story.to_string() }, &home);
         let story = read.story.unwrap_or_else(|| panic!("{:?}", read.faults));
+
         let record = block_on_local(record(&story));
         let mut found = unexpected_warnings(&story, &record);
         // The screen says that the end of the first four hours may be announced.
@@ -150,31 +158,38 @@ fn moment(minute: usize) -> String {
 
 fn expectations(host: &HostName, hours: &str, since: usize) -> Vec<Value> {
     let off = minutes_off(hours);
-    let minutes = Vec::from_iter(since..ENDS);
-    let periods = minutes.chunk_by(|minute, next| off[*minute] == off[*next]);
-    let expectation = |period: &[usize]| {
-        let (from, until) = (period[0] + TOLERANCE, period[0] + period.len() - TOLERANCE);
-        let state = if off[from] { "off" } else { "on" };
-        json!({ "from": moment(from), "until": moment(until), state: [host] })
-    };
-    periods.filter(|period| period.len() > 2 * TOLERANCE).map(expectation).collect()
+    let minutes: Vec<_> = (since..ENDS).collect();
+
+    minutes
+        .chunk_by(|minute, next| off[*minute] == off[*next])
+        .filter(|period| period.len() > 2 * TOLERANCE)
+        .map(|period| {
+            let from = period[0] + TOLERANCE;
+            let until = period[0] + period.len() - TOLERANCE;
+            let state = if off[from] { "off" } else { "on" };
+            json!({ "from": moment(from), "until": moment(until), state: [host] })
+        })
+        .collect()
 }
 
 /// Reads the words of the screen: whether the host is off in each minute of the week.
 fn minutes_off(hours: &str) -> Vec<bool> {
     let hours = hours.split(", because").next().unwrap().split(", and otherwise").next().unwrap();
-    let (periods, are_off) = match Vec::from_iter(hours.splitn(3, ' '))[..] {
+    let words: Vec<_> = hours.splitn(3, ' ').collect();
+    let (periods, are_off) = match words[..] {
         ["always" | "kept", "on", ..] | ["never", "off"] => return vec![false; WEEK],
         ["off", "unless", _] => return vec![true; WEEK],
         ["off", "from" | "only", periods] => (periods, true),
         ["off", "except", periods] => (periods, false),
         _ => panic!("these hours are not understood: {hours}"),
     };
+
     let day = |name: &str| DAYS.iter().position(|day| *day == name).expect(hours);
     let time = |text: &str| {
         let (hour, minute) = text.split_once(':').expect(hours);
         hour.parse::<usize>().unwrap() * 60 + minute.parse::<usize>().unwrap()
     };
+
     let mut off = vec![!are_off; WEEK];
     for period in periods.replace(" and ", ", ").split(", ") {
         let (begins, ends) = period.split_once(" to ").expect(hours);
@@ -200,7 +215,7 @@ fn off_at_night(home: &Home, answers: &mut Answers) {
 }
 
 fn assert_none(surprises: impl IntoIterator<Item = String>) {
-    let surprises = Vec::from_iter(surprises);
+    let surprises: Vec<_> = surprises.into_iter().collect();
     assert!(surprises.is_empty(), "{}", surprises.join("\n"));
 }
 
@@ -223,6 +238,7 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
     let games = "  - { vmid: 300, kind: vm, name: games, host: host3, state: stopped, hostpci: ['0000:01:00.0'] }";
     let home = AcceptedHome::of(&format!("{REFERENCE}{games}"), |_, _| ());
     assert!(home.line(300).contains("it shuts down with host3"), "{}", home.line(300));
+
     let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
     let mut surprises = home.surprises(start, BEGINS + 10 * 60);
     // The end of a request is announced.
@@ -242,6 +258,7 @@ fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
         let home = AcceptedHome::of(&format!("{REFERENCE}{lab}"), |_, answers| {
             answers.choices.extend(choice.map(|choice| (Vmid(300), choice)));
         });
+
         assert!(home.line(300).contains(line), "{}", home.line(300));
         let mut expected = rule;
         expected["match"] = json!({ "vmid": [300] });
@@ -268,6 +285,7 @@ fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
     for part in ["keeps host2 on during 01:00-07:00", "at different times"] {
         assert!(said.contains(part), "{part}: {said}");
     }
+
     let in_turns = AcceptedHome::of(STOCK, |home, answers| {
         off_at_night(home, answers);
         answers.hours.insert("host3".into(), "09:00-17:00".parse().unwrap());
@@ -304,6 +322,7 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
     let world = format!("{HABITS}{quiet}");
     let by_history = AcceptedHome::of(&world, |_, _| ());
     assert!(by_history.text.contains("host3-in-use"), "{}", by_history.text);
+
     for hours in ["always", "00:00-23:59"] {
         let home = AcceptedHome::of(&world, off("host3", hours));
         assert_eq!(home.screen.hosts[2].sentence, "Off until you request it (`spot up host3`).");
@@ -313,10 +332,12 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
         assert_eq!(home.line(303), "Moves to host1 permanently. It looks like a DNS server.");
         let watts = ["host2", "host3"].map(|host| home.policy["hosts"][host]["watts"].as_u64());
         assert_eq!(watts, [Some(40), Some(40)], "the hours do not change the assumed watts");
+
         assert_eq!(home.again(&world, |_, _| ()).text, home.text);
         let back = home.again(&world, off("host3", "history"));
         assert!(back.text.contains("host3-in-use"), "{}", back.text);
     }
+
     let changed = by_history.again(&world, off("host3", "always"));
     assert!(!changed.text.contains("host3-in-use"), "{}", changed.text);
 }
@@ -340,13 +361,18 @@ fn on_demand_removes_every_window_of_an_own_policy_and_adds_upkeep() {
         answers.takes_proposal = false;
         off("host3", "always")(home, answers);
     });
-    let policies = home.policy["policies"].as_array().unwrap().iter();
-    let of_host3 =
-        Vec::from_iter(policies.filter(|rule| rule["hosts"].to_string().contains("host3")));
+
+    let of_host3: Vec<_> = home.policy["policies"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|rule| rule["hosts"].to_string().contains("host3"))
+        .collect();
     assert!(of_host3.iter().all(|rule| rule["run"].is_null()), "{}", home.text);
     assert!(of_host3.iter().any(|rule| rule["rest_when"] == "mains = battery"), "{}", home.text);
     let upkeep = ["host2", "host3"].map(|host| home.policy["hosts"][host]["upkeep"].as_bool());
     assert_eq!(upkeep, [None, Some(true)], "{}", home.text);
+
     let later = home.again(&world, |_, _| ());
     assert!(later.text.contains("host3 is off until it is requested"), "{}", later.text);
 }
@@ -359,6 +385,7 @@ fn typed_hours_leave_a_keep_rule_alone_and_always_on_names_what_it_removes() {
     });
     assert_eq!(home.line(301), "Keeps host3 on.");
     assert!(home.notes.concat().contains("no longer has `knock: true`"), "{:?}", home.notes);
+
     let on_demand = AcceptedHome::with_policy(HABITS, OWN_POLICY, off("host3", "always"));
     assert!(on_demand.line(301).starts_with("Shuts down"), "{}", on_demand.line(301));
 }
@@ -396,6 +423,7 @@ fn a_host_that_is_always_on_supplies_the_vote_and_can_sleep_again_later() {
     assert_eq!(home.policy["hosts"]["host2"]["tier"], "low");
     assert_eq!(home.screen.hosts[2].sentence, "On daily from 18:30 to 22:00.");
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
+
     let back = home.again(HABITS, off("host2", "history"));
     assert!(back.text.contains("host2-in-use"), "{}", back.text);
 }
@@ -407,6 +435,7 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     assert!(home.screen.hosts[1].sentence.ends_with("17:00, but always on for the quorum."));
     assert_eq!(home.screen.obstacles, [""; 0], "no choice for the guest would help");
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
+
     let more_votes = HABITS.replace("always_on: true", "always_on: true, votes: 3");
     let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Votes);
     assert_eq!(home.again(HABITS, planned).text, home.text, "the change may never be made");
@@ -421,6 +450,7 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     });
     assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
     assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
+
     // The owner's own choice is final.
     let kept =
         home.again(HABITS, |_, answers| _ = answers.choices.insert(Vmid(201), ChoiceKind::Keep));

@@ -32,12 +32,14 @@ fn main() {
     let files = files::all();
     let mut unknown = files::pending();
     unknown.retain(|name| files.iter().all(|file| file.name != *name));
-    let trial =
-        |file: File| Trial::test(file.title(), move || ends_as_it_should(&file, &file.read()?));
+
     // `tests/crash` plays and judges every story that is not pending before it interrupts it.
     let beside_crash = std::env::var_os("SPOT_BESIDE_CRASH").is_some();
-    let own = files.into_iter().filter(|file| file.pending || !beside_crash);
-    let mut trials: Vec<Trial> = own.map(trial).collect();
+    let mut trials: Vec<Trial> = files
+        .into_iter()
+        .filter(|file| file.pending || !beside_crash)
+        .map(|file| Trial::test(file.title(), move || ends_as_it_should(&file, &file.read()?)))
+        .collect();
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));
@@ -50,12 +52,14 @@ fn main() {
     trials.extend(order::trials());
     trials.extend(planted::trials());
     trials.extend(sentences::trials());
+
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
         at % SAMPLE_EVERY == 0
             || name.starts_with("planted/")
             || changed.contains(&format!("/{name}.yaml"))
     });
+
     let conclusion = libtest_mimic::run(&arguments, trials);
     ClaimCounts::print_total();
     conclusion.exit();
@@ -63,9 +67,12 @@ fn main() {
 
 /// What `git status` lists of the stories; nothing outside a repository.
 fn changed_stories() -> String {
-    let mut git = std::process::Command::new("git");
-    git.current_dir(spot_testkit::root()).args(["status", "--porcelain", "--", "tests/stories"]);
-    git.output().map(|done| String::from_utf8_lossy(&done.stdout).into_owned()).unwrap_or_default()
+    std::process::Command::new("git")
+        .current_dir(spot_testkit::root())
+        .args(["status", "--porcelain", "--", "tests/stories"])
+        .output()
+        .map(|done| String::from_utf8_lossy(&done.stdout).into_owned())
+        .unwrap_or_default()
 }
 
 /// Every kind of door follows the same rules, so a story with a door is played with the other kind
@@ -95,6 +102,7 @@ fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
 fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
     let statements = Rc::new(Statements::at_pace(pace));
     let (record, _) = block_on_local(record_beside(story, &statements));
+
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
     failed.extend(statements.failures(story));
@@ -102,6 +110,7 @@ fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
     if !failed.is_empty() {
         return Err(failed.join("\n").into());
     }
+
     statements.counts().add_to_total();
     Ok(())
 }

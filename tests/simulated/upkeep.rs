@@ -61,21 +61,28 @@ impl Hooks for Owner {
         Some(if self.is_on.get() { Duration::from_mins(5) } else { Duration::from_hours(6) })
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        _command: &Command,
+        reply: &CommandReply,
+    ) {
         self.replies.borrow_mut().push(format!("{reply:?}"));
     }
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let world = stage.world();
+        let world = simulation.world();
         let ends = world.host(&host3()).unwrap().upkeep.certificate_ends();
         assert!(ends > Some(world.now()), "the certificate has expired");
         let problems = &turn.report.status().problems;
         assert!(!problems.iter().any(|problem| problem.needs_attention()), "{problems:?}");
+
         self.is_on.set(turn.store.ledger().host(&host3()).member);
         let next = turn.report.published.why(&host3()).and_then(|why| why.next_window);
         self.announced
@@ -90,8 +97,10 @@ fn a_host_that_is_seldom_used_gets_its_scrubs_and_certificates() {
     let days = sample::size("SPOT_UPKEEP_DAYS", 7, 364);
     let home = Scenario { lasts: Duration::from_hours(24 * days), ..scenario(HOME.into()) };
     let owner = Rc::new(Owner::default());
-    let stage = block_on_local(play(home, &owner));
-    let world = stage.world();
+
+    let simulation = block_on_local(play(home, &owner));
+
+    let world = simulation.world();
     let tally = world.tally();
     let upkeep = &world.host(&host3()).unwrap().upkeep;
     let scrubs = u64::from(upkeep.scrubs);
@@ -103,10 +112,13 @@ fn a_host_that_is_seldom_used_gets_its_scrubs_and_certificates() {
         "hours_in_windows": weeks * 2, "further_hours": minutes as f64 / 60.0,
     });
     println!("{figures}");
-    let nights = date(2026, 1, 6).series(1.day()).take(days as usize);
-    let second_sundays =
-        nights.filter(|day| day.weekday() == Weekday::Sunday && (8..=14).contains(&day.day()));
-    assert_eq!(scrubs, second_sundays.count() as u64);
+
+    let second_sundays = date(2026, 1, 6)
+        .series(1.day())
+        .take(days as usize)
+        .filter(|day| day.weekday() == Weekday::Sunday && (8..=14).contains(&day.day()))
+        .count();
+    assert_eq!(scrubs, second_sundays as u64);
     assert_eq!(u64::from(tally.wakes), weeks + scrubs + renewals, "no wake is in vain");
     assert!(minutes <= weeks * 10 + scrubs * 150 + renewals * 330, "{figures}");
     assert_eq!(tally.promises_broken, Vec::<String>::new());
@@ -127,8 +139,10 @@ fn the_preview_of_spot_down_names_the_resilver_that_it_interrupts() {
     });
     let down = first_command.unwrap();
     *down = Command::Preview { of: Box::new(down.clone()) };
-    let stage = block_on_local(play(home, &owner));
+
+    let simulation = block_on_local(play(home, &owner));
+
     let replies = owner.replies.take();
     assert!(replies[0].contains("interrupts the resilver of the ZFS pool tank"), "{replies:?}");
-    assert_eq!(stage.world().tally().power_offs, 1);
+    assert_eq!(simulation.world().tally().power_offs, 1);
 }

@@ -136,8 +136,8 @@ pub struct Day {
 
 impl Day {
     /// Runs from `state` until `until`, with a command at the start.
-    pub fn live(&self, state: State, ask: Option<&Command>, until: Duration) -> Lived {
-        self.lived(state, ask, until, false)
+    pub fn live(&self, state: State, command: Option<&Command>, until: Duration) -> Lived {
+        self.lived(state, command, until, false)
     }
 
     /// Runs from `state` until the home has settled, or until the time limit.
@@ -147,35 +147,44 @@ impl Day {
     }
 
     /// `to_rest`: the run ends as soon as the home has settled, which it must.
-    fn lived(&self, state: State, ask: Option<&Command>, end: Duration, to_rest: bool) -> Lived {
+    fn lived(
+        &self,
+        state: State,
+        command: Option<&Command>,
+        end: Duration,
+        to_rest: bool,
+    ) -> Lived {
         let State { world, ledger, timers, at } = state;
         let clock =
             Still { start: world.start(), now: Rc::new(tokio::sync::watch::Sender::new(at)) };
         let shared: SharedWorld = Arc::new(Mutex::new(world));
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-        let room = tokio::task::LocalSet::new();
+        let tasks = tokio::task::LocalSet::new();
         let mut life = Life::new(&shared, &clock);
-        let store = room.block_on(&runtime, async {
+
+        let store = tasks.block_on(&runtime, async {
             let mut service = self.service(&shared, &clock, &life, ledger, timers);
             let policy = Box::new(self.policy.clone());
-            let news = PolicyUpdate::Valid { policy, commit: "the day's".into() };
-            let mut inbox = Inbox { policy: Some(news), ..Inbox::default() };
+            let update = PolicyUpdate::Valid { policy, commit: "the day's".into() };
+            let mut inbox = Inbox { policy: Some(update), ..Inbox::default() };
+
             // The command is sent after a first observation.
-            let mut ask = ask.cloned();
+            let mut command = command.cloned();
             loop {
                 let report = service.turn(std::mem::take(&mut inbox)).await;
                 life.turned(&report);
-                if let Some(ask) = ask.take() {
-                    life.watch.asked(&ask);
+                if let Some(command) = command.take() {
+                    life.watch.asked(&command);
                     let by = "anna".to_owned();
                     inbox.commands.push(Submission {
-                        command: ask,
+                        command,
                         by,
                         confirmed: true,
                         reply_to: None,
                     });
                     continue;
                 }
+
                 let rests =
                     to_rest && life.quiet >= QUIET_TURNS && watch::is_idle(&report.published);
                 if !life.broken.is_empty() || rests || clock.elapsed() >= end {
@@ -187,10 +196,13 @@ impl Day {
                 life.wait(&report, end);
             }
         });
-        drop(room);
+
+        drop(tasks);
         let Life { turns, decisive, broken, .. } = life;
-        let world = Arc::into_inner(shared).expect("no other reference is left");
-        let world = world.into_inner().expect("not poisoned");
+        let world = Arc::into_inner(shared)
+            .expect("no other reference is left")
+            .into_inner()
+            .expect("not poisoned");
         let ledger = store.ledger().clone();
         let timers = store.saved_timers().expect("in memory");
         let state = State { world, ledger, timers, at: clock.elapsed() };
@@ -210,12 +222,14 @@ impl Day {
         if let Some(timers) = timers {
             store.save_timers(&timers).expect("memory can be written");
         }
+
         let settings = ServiceSettings {
             cluster: "home".into(),
             mode: Mode::Act,
             here: Here::Outside,
             price: None,
         };
+
         let standalone = world.lock().expect("not poisoned").is_standalone();
         let endpoints = {
             let world = world.lock().expect("not poisoned");
@@ -229,6 +243,7 @@ impl Day {
                 token: world.first_token().expect("a token").0.to_owned(),
             }
         };
+
         let transport = MemoryTransport::new(world.clone(), clock.clone());
         let waker = MemoryWaker::new(world.clone());
         let live =
@@ -272,9 +287,10 @@ impl Life {
 
     fn turned(&mut self, report: &TurnReport) {
         self.turns += 1;
+
         let left = std::mem::take(&mut *self.left.borrow_mut());
         let meant = |request: &Request| {
-            report.entries.iter().any(|kept| match &kept.entry {
+            report.entries.iter().any(|stored| match &stored.entry {
                 Entry::Progress {
                     event: OperationEvent::Intended { request: meant, .. }, ..
                 } => meant == request,
@@ -284,18 +300,22 @@ impl Life {
         for request in left.iter().filter(|request| !meant(request)) {
             self.broken.push(format!("{request} left without an intent"));
         }
+
         self.watch.turned(&report.published);
-        let found = self.watch.found();
-        self.broken.extend(found.into_iter().map(|(promise, what)| format!("{promise}: {what}")));
+        self.broken.extend(
+            self.watch.found().into_iter().map(|(promise, what)| format!("{promise}: {what}")),
+        );
+
         let world = self.world.upgrade().expect("the world is there");
         let tally = world.lock().expect("not poisoned").tally();
         self.broken.extend(tally.promises_broken);
         if tally.guests_lost > 0 {
             self.broken.push(format!("{} guests were lost", tally.guests_lost));
         }
-        let decides = |kept: &StoredEntry| {
+
+        let decides = |stored: &StoredEntry| {
             matches!(
-                kept.entry,
+                stored.entry,
                 Entry::HostJoined { .. }
                     | Entry::HostReady { .. }
                     | Entry::HostLeft { .. }
@@ -305,10 +325,11 @@ impl Life {
         if !left.is_empty() || report.entries.iter().any(decides) {
             self.decisive.push(self.clock.elapsed());
         }
+
         let changed = !left.is_empty() || !report.entries.is_empty();
         self.quiet = if changed { 0 } else { self.quiet + 1 };
         if changed {
-            self.stirred = report.entries.iter().map(|kept| kept.entry.to_string()).collect();
+            self.stirred = report.entries.iter().map(|stored| stored.entry.to_string()).collect();
         }
     }
 
@@ -317,10 +338,15 @@ impl Life {
         let now = self.clock.elapsed();
         let soon = report.revisit.monotonic.saturating_sub(now);
         let patience = if self.quiet > 0 { soon * LAZINESS } else { soon };
-        let edge =
-            report.published.plan.revisit_at.map(|at| at.duration_since(self.clock.now().civil));
-        let edge = edge.and_then(|left| Duration::try_from(left).ok()).unwrap_or(patience);
+        let edge = report
+            .published
+            .plan
+            .revisit_at
+            .map(|at| at.duration_since(self.clock.now().civil))
+            .and_then(|left| Duration::try_from(left).ok())
+            .unwrap_or(patience);
         let next = (now + patience.min(edge.max(soon))).min(end);
+
         self.clock.now.send_replace(next);
         let world = self.world.upgrade().expect("the world is there");
         let mut world = world.lock().expect("not poisoned");

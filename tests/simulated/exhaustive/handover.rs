@@ -45,8 +45,8 @@ pub fn disturb(points: &[Duration]) -> (usize, Vec<String>) {
         for trouble in TROUBLES {
             let Some(state) = trouble.strike(before.clone()) else { continue };
             days += 1;
-            let faults = trouble.outcome(&day, state).into_iter();
-            broken.extend(faults.map(|fault| format!("{trouble:?} after {at:?}: {fault}")));
+            let faults = trouble.outcome(&day, state);
+            broken.extend(faults.iter().map(|fault| format!("{trouble:?} after {at:?}: {fault}")));
         }
     }
     (days, broken)
@@ -76,6 +76,7 @@ impl Trouble {
                 Vec::new()
             }
         };
+
         state.world.add_script(script);
         state.world.advance_to(state.world.start() + state.at);
         Some(state)
@@ -86,6 +87,7 @@ impl Trouble {
         let lived = day.live(state, None, STOCK.lasts);
         let lived = if lived.broken.is_empty() { day.calm(lived.state) } else { lived };
         let state = lived.state;
+
         let mut faults = lived.broken;
         let without = state.world.without_quorum();
         if !matches!(self, Trouble::Crashes(_)) && !without.is_zero() {

@@ -66,6 +66,7 @@ struct Search {
 fn main() {
     let arguments = Arguments::from_args();
     let points = sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS);
+
     let trial = |(home, most): (Home, u64)| {
         let name = format!("{}: no pair of a fault and a command breaks a promise", home.name);
         Trial::test(name, move || search(&home, most.max(1))).with_ignored_flag(most == 0)
@@ -73,6 +74,7 @@ fn main() {
     let homes = [(STOCK, points.div_ceil(3)), (REFERENCE, points / 3), (SINGLE, (points + 1) / 3)];
     let mut trials: Vec<Trial> = homes.into_iter().map(trial).collect();
     trials.push(Trial::test("the voter changes whatever happens at any moment", handovers));
+
     let trials = sample::of(&arguments, trials, |_, name| !name.starts_with("the voter"));
     libtest_mimic::run(&arguments, trials).exit();
 }
@@ -81,6 +83,7 @@ fn handovers() -> Result<(), Failed> {
     let undisturbed = STOCK.day().live(STOCK.morning(), None, STOCK.lasts);
     let points = points(&undisturbed.decisive, usize::MAX);
     let (days, broken) = handover::disturb(&points);
+
     println!(
         "{}",
         json!({ "handover_points": points.len(), "days": days, "broken": broken.len() })
@@ -91,20 +94,23 @@ fn handovers() -> Result<(), Failed> {
 fn search(home: &Home, most: u64) -> Result<(), Failed> {
     #[expect(clippy::disallowed_methods, reason = "it measures how long the search really takes")]
     let began = Instant::now();
+
     let day = home.day();
     let morning = home.morning();
     let undisturbed = day.live(morning.clone(), None, home.lasts);
     let points = points(&undisturbed.decisive, usize::try_from(most)?);
     let dawn = day.live(morning, None, points[0]);
+
     let path = Path { state: dawn.state, point: 0, fault: None, command: None };
     let search = Mutex::new(Search { open: vec![path], ..Search::default() });
-    let turn = Condvar::new();
+    let changed = Condvar::new();
     let searchers = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         for _ in 0..searchers {
-            scope.spawn(|| walk(home, &day, &points, &search, &turn));
+            scope.spawn(|| walk(home, &day, &points, &search, &changed));
         }
     });
+
     let Found { states, merged, turns, broken } = search.into_inner().expect("not poisoned").found;
     println!(
         "{}",
@@ -131,12 +137,13 @@ fn points(decisive: &[Duration], most: usize) -> Vec<Duration> {
             all.push(*at);
         }
     }
+
     let count = all.len().min(most);
     (0..count).map(|place| all[place * all.len() / count]).collect()
 }
 
 /// Processes open paths until none are left and no thread can add more.
-fn walk(home: &Home, day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) {
+fn walk(home: &Home, day: &Day, points: &[Duration], search: &Mutex<Search>, changed: &Condvar) {
     let lock = || search.lock().expect("not poisoned");
     loop {
         let path = {
@@ -149,15 +156,17 @@ fn walk(home: &Home, day: &Day, points: &[Duration], search: &Mutex<Search>, tur
                 if search.at_work == 0 {
                     return;
                 }
-                search = turn.wait(search).expect("not poisoned");
+                search = changed.wait(search).expect("not poisoned");
             }
         };
-        for (path, ask) in branches(home, &path) {
-            follow(home, day, points, path, ask.as_ref(), search);
-            turn.notify_all();
+
+        for (path, command) in branches(home, &path) {
+            follow(home, day, points, path, command.as_ref(), search);
+            changed.notify_all();
         }
+
         lock().at_work -= 1;
-        turn.notify_all();
+        changed.notify_all();
     }
 }
 
@@ -166,7 +175,7 @@ fn branches(home: &Home, path: &Path) -> Vec<(Path, Option<Command>)> {
     let mut worlds = vec![path.clone()];
     if path.fault.is_none() {
         let before = path.state.world.state();
-        for (number, (event, mended)) in (home.faults)().into_iter().enumerate() {
+        for (number, (event, repair)) in (home.faults)().into_iter().enumerate() {
             let mut struck = path.clone();
             let now = struck.state.world.now();
             let line = |at, event| Scripted { when: When::At(at), event };
@@ -175,12 +184,14 @@ fn branches(home: &Home, path: &Path) -> Vec<(Path, Option<Command>)> {
             if struck.state.world.state() == before {
                 continue;
             }
-            let mended = mended.map(|(after, event)| line(now + after, event));
-            struck.state.world.add_script(mended.into_iter().collect());
+
+            let repair = repair.map(|(after, event)| line(now + after, event));
+            struck.state.world.add_script(repair.into_iter().collect());
             struck.fault = Some((number, path.point));
             worlds.push(struck);
         }
     }
+
     let mut all: Vec<(Path, Option<Command>)> =
         worlds.iter().map(|world| (world.clone(), None)).collect();
     if path.command.is_none() {
@@ -200,29 +211,33 @@ fn follow(
     day: &Day,
     points: &[Duration],
     path: Path,
-    ask: Option<&Command>,
+    command: Option<&Command>,
     search: &Mutex<Search>,
 ) {
     let last = path.point + 1 == points.len();
     let next = path.point + 1;
     // A command at the last point is sent before the calm phase begins.
     let until = if last { path.state.at } else { points[next] };
-    let lived = day.live(path.state.clone(), ask, until);
+    let lived = day.live(path.state.clone(), command, until);
     let mut path = Path { state: lived.state, point: next, ..path };
-    let key = (next, print(&path.state, path.fault.is_some(), path.command.is_some()));
+
+    let (high, low) = fingerprint(&path.state, path.fault.is_some(), path.command.is_some());
     let fresh = {
         let mut search = search.lock().expect("not poisoned");
         search.found.turns += lived.turns;
-        let fresh = search.found.states.insert((key.0, key.1.0, key.1.1));
+        let fresh = search.found.states.insert((next, high, low));
         search.found.merged += usize::from(!fresh);
         fresh
     };
+
     let mut broken = lived.broken;
     if fresh && last && broken.is_empty() {
         let calm = day.calm(path.state.clone());
         search.lock().expect("not poisoned").found.turns += calm.turns;
-        (path.state, broken) = (calm.state, calm.broken);
+        path.state = calm.state;
+        broken = calm.broken;
     }
+
     let mut search = search.lock().expect("not poisoned");
     if !broken.is_empty() {
         let told = describe(home, &path, points);
@@ -233,16 +248,18 @@ fn follow(
 }
 
 /// A hash of a state: equal hashes mean the same future.
-fn print(state: &State, struck: bool, asked: bool) -> (u64, u64) {
+fn fingerprint(state: &State, struck: bool, asked: bool) -> (u64, u64) {
     let mut ledger = state.ledger.clone();
     // Leaves out pure counters and the savings.
     if ledger.operations.is_empty() {
-        (ledger.last_operation, ledger.last_request) = (0, 0);
+        ledger.last_operation = 0;
+        ledger.last_request = 0;
     }
     ledger
         .hosts
         .values_mut()
         .for_each(|record| record.off_times = spot_planner::ledger::OffTimes::default());
+
     let ledger = serde_json::to_string(&ledger).expect("a ledger is always JSON");
     let text = (state.world.state(), ledger, struck, asked);
     let half = |salt: u8| {

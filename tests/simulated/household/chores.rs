@@ -20,11 +20,18 @@ const TRIAL: &str = "trial";
 
 /// A guest that stays on its host, and that host.
 fn some_guest(house: &House, random: &mut Rng) -> (Vmid, Host) {
-    let apps = house.home.apps.iter().filter(|app| app.access != Access::Knock);
-    let mut guests: Vec<Vmid> = apps.map(|app| app.guest).chain([PHOTOS]).collect();
+    let mut guests: Vec<Vmid> = house
+        .home
+        .apps
+        .iter()
+        .filter(|app| app.access != Access::Knock)
+        .map(|app| app.guest)
+        .chain([PHOTOS])
+        .collect();
     if house.home.has_nas {
         guests.extend([house.nas.get(); 2]);
     }
+
     let guest = pick(random, &guests);
     (guest, house.diary().host_of[&guest])
 }
@@ -41,6 +48,7 @@ pub async fn restart_guest(house: &House, random: &mut Rng) -> Option<()> {
     if !house.runs(guest) {
         return None;
     }
+
     let length = seconds(random.u64(20..480));
     house.excuse(STOPPED_BY_OWNER, Subject::Guest(guest), house.next(length + minutes(2)));
     house.happen(json!({ "stop_guest": guest }));
@@ -58,6 +66,7 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
         return None;
     }
     drop(owner);
+
     let subject = Subject::Guest(guest);
     let stopped = house.now();
     // Those that need the NAS may be reported as waiting for it.
@@ -66,11 +75,13 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.excuse(STOPPED_BY_OWNER, subject, stopped..NEVER);
     house.happen(json!({ "stop_guest": guest }));
     house.wait(minutes(random.u64(30..600))).await;
+
     let _owner = come_back(house, host).await;
     // PVE refuses to start a guest that is being backed up.
     house
         .until(hours(1), || house.world().guest(guest).is_none_or(|found| found.lock.is_none()))
         .await;
+
     let first = if guest == house.nas.get() { home::NAS } else { guest };
     let last_run = house.diary().times_up(subject).find(|run| run.start > stopped);
     if let Some(run) = last_run
@@ -82,6 +93,7 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
     if house.home.apps.iter().all(|app| app.guest != guest || app.access == Access::Window) {
         house.diary().unwanted.push((guest, stopped..house.now()));
     }
+
     if !house.runs(guest) {
         house.happen(json!({ "start_guest": guest }));
         started_by_hand(house, host);
@@ -96,8 +108,10 @@ async fn copy(house: &House, original: Vmid, is_clone: bool) -> Option<Vmid> {
     let copy = house.unused_vmid();
     let name = house.world().guest(original)?.name.clone();
     keys["name"] = json!(if is_clone { format!("Copy-of-{name}") } else { name });
-    (keys["vmid"], keys["onboot"]) = (json!(copy), json!(false));
-    (keys["state"], keys["lock"]) = (json!("stopped"), json!("create"));
+    keys["vmid"] = json!(copy);
+    keys["onboot"] = json!(false);
+    keys["state"] = json!("stopped");
+    keys["lock"] = json!("create");
     keys["config"] = json!({});
     if let Some(mac) = house.world().mac_of(original)
         && !is_clone
@@ -105,6 +119,7 @@ async fn copy(house: &House, original: Vmid, is_clone: bool) -> Option<Vmid> {
         let card = if keys["kind"] == "vm" { "virtio" } else { "name=eth0,hwaddr" };
         keys["config"]["net0"] = json!(format!("{card}={mac},bridge=vmbr0"));
     }
+
     house.happen(json!({ "create_guest": keys }));
     house.wait(minutes(6)).await;
     house.happen(json!({ "unlock_guest": copy }));
@@ -124,6 +139,7 @@ pub async fn copy_guest(house: &House, random: &mut Rng) -> Option<()> {
     let owner = sit_down(house, host).await?;
     let copy = copy(house, original, home::chance(random, 30)).await?;
     drop(owner);
+
     keep_stopped(house, copy, host, random).await;
     Some(())
 }
@@ -140,9 +156,11 @@ pub async fn replace_nas(house: &House, random: &mut Rng) -> Option<()> {
     if !house.runs(old) {
         return None;
     }
+
     let work = house.next(minutes(10));
     house.excuse(STOPPED_BY_OWNER, Subject::Guest(old), work.clone());
     house.happen(json!({ "stop_guest": old }));
+
     let new = copy(house, old, false).await?;
     house.excuse(STOPPED_BY_OWNER, Subject::Guest(new), work);
     if house.keys_of(home::NAS)["onboot"] == true {
@@ -151,12 +169,14 @@ pub async fn replace_nas(house: &House, random: &mut Rng) -> Option<()> {
                 .happen(json!({ "configure": { "guest": guest, "config": { "onboot": onboot } } }));
         }
     }
+
     house.happen(json!({ "start_guest": new }));
     started_by_hand(house, host);
     house.nas.set(new);
     if house.home.is_from_setup {
         house.edit_policy(|policy| renumber(&mut policy["guests"], old, new));
     }
+
     drop((owner, guests));
     keep_stopped(house, old, host, random).await;
     Some(())
@@ -176,6 +196,7 @@ fn renumber(rules: &mut Value, old: Vmid, new: Vmid) {
 pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let owner = sit_down(house, host).await?;
+
     let guest = house.unused_vmid();
     let mut keys = home::guest(guest, "ct", &format!("{TRIAL}{guest}"), host);
     keys["state"] = json!("stopped");
@@ -184,6 +205,7 @@ pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "start_guest": guest }));
     started_by_hand(house, host);
     drop(owner);
+
     let ends = house.now() + hours(random.u64(24..150));
     let mut stays = (!house.home.has_rule_for_all)
         .then(|| house.trouble(Cause::CannotSleep, Subject::Host(host)));
@@ -192,6 +214,7 @@ pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
         stays.take();
     }
     house.wait(ends.saturating_sub(house.now())).await;
+
     let _owner = come_back(house, host).await;
     house.happen(json!({ "stop_guest": guest }));
     house.happen(json!({ "delete_guest": guest }));
@@ -214,10 +237,12 @@ pub async fn rename_guest(house: &House, random: &mut Rng) -> Option<()> {
     let (guest, host) = some_guest(house, random);
     let _guests = house.take(GUESTS)?;
     let _owner = sit_down(house, host).await?;
+
     let old = house.world().guest(guest)?.name.clone();
     let new = format!("{old}x");
     house.happen(json!({ "configure": { "guest": guest, "config": { "name": new } } }));
     house.wait(minutes(random.u64(1..5))).await;
+
     house.edit_policy(|policy| {
         for rule in list(&mut policy["guests"]) {
             for place in ["/match/name", "/needs/0"] {
@@ -238,6 +263,7 @@ pub async fn change_hours(house: &House, random: &mut Rng) -> Option<()> {
         house.tell_spot(json!({ "policy": { "timezone": "Europe/Berlni" } }));
         owner::when_warned(house, Subject::Home, house.now(), random).await;
     }
+
     let host = pick(random, &house.home.sleepers);
     let window = Window::draw(random);
     // A window that closes early is announced like the end of a lease.
@@ -274,6 +300,7 @@ pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
     if !is_possible {
         return None;
     }
+
     house.tell_spot(json!({ "down": host, "yes": true }));
     owner::out_of_service(house, host, house.home.boot[host]);
     house.wait(house.skip_window(host).max(minutes(15))).await;
@@ -288,6 +315,7 @@ pub async fn holiday(house: &House, random: &mut Rng) -> Option<()> {
     if !is_in_order || house.is_taken(OWNER) {
         return None;
     }
+
     let length = hours(random.u64(10..100));
     house.tell_spot(json!({ "down": hosts, "for": written(length), "yes": true }));
     for host in hosts {
@@ -303,6 +331,7 @@ pub async fn move_in(house: &House) -> Option<()> {
     for host in home::HOSTS {
         owner::button_lease(house, host, Duration::ZERO);
     }
+
     house.home.backup.as_ref().filter(|backup| !backup.has_policy)?;
     let _forgotten =
         house.trouble(Cause::NoPolicyForBackups, Subject::Host(house.home.media_host()));

@@ -88,6 +88,7 @@ impl Meter {
                 *totals.beside_the_look.entry(path).or_default() += 1;
             }
         }
+
         if turn.at >= hours(24 * (totals.days.len() as u64 + 1)) {
             let nanoseconds = number_in("/proc/thread-self/schedstat", 0);
             let before = std::mem::replace(&mut totals.nanoseconds_before_today, nanoseconds);
@@ -111,29 +112,41 @@ impl Meter {
         let are_few = *quiet_turns > 0
             && quiet_requests * 100 <= quiet_turns * 301
             && beside <= BESIDE_A_DAY_AT_MOST * days.len() as u64;
-        are_few.then_some(()).ok_or_else(|| {
-            format!("{quiet_turns} quiet turns sent {quiet_requests} requests: {beside_the_look:?}")
-        })
+
+        if are_few {
+            Ok(())
+        } else {
+            Err(format!(
+                "{quiet_turns} quiet turns sent {quiet_requests} requests: {beside_the_look:?}"
+            ))
+        }
     }
 
     /// The median day of the second quarter and of the last, and what has grown too much.
     pub fn growth(&self) -> (Value, Vec<&'static str>) {
         let days = &self.totals.borrow().days;
         let quarter = days.len() / 4;
+
         let mut figures = json!({});
         let mut grown = Vec::new();
         for (index, (name, percent, amount)) in FIGURES.into_iter().enumerate() {
             let [early, late] = [quarter, days.len() - quarter].map(|first| {
-                let mut values =
-                    Vec::from_iter(days[first..][..quarter].iter().map(|day| day[index]));
+                let mut values: Vec<_> =
+                    days[first..][..quarter].iter().map(|day| day[index]).collect();
                 *values.select_nth_unstable(quarter / 2).1
             });
             figures[name] = json!([early, late]);
-            grown.extend((late > early + early * percent / 100 + amount).then_some(name));
+            if late > early + early * percent / 100 + amount {
+                grown.push(name);
+            }
         }
+
         let bytes = fs::metadata(self.journal()).map_or(0, |file| file.len());
         figures["journal_bytes"] = json!(bytes);
-        grown.extend((bytes > JOURNAL_BYTES_AT_MOST).then_some("journal_bytes"));
+        if bytes > JOURNAL_BYTES_AT_MOST {
+            grown.push("journal_bytes");
+        }
+
         (figures, grown)
     }
 }

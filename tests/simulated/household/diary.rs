@@ -148,21 +148,26 @@ impl Diary {
     /// Notes what has come up or gone down since the last look.
     pub fn look_at(&mut self, world: &World, now: Duration) {
         let machines = world.machines().map(|machine| (&machine.name, machine.phase));
-        let hosts = world.hosts().map(|host| (&host.name, host.phase)).chain(machines);
-        let hosts = hosts.filter(|(_, phase)| *phase == Phase::Up);
-        let mut up: Vec<_> =
-            hosts.map(|(name, _)| Subject::Host(host_named(name.as_str()))).collect();
+        let mut up: Vec<_> = world
+            .hosts()
+            .map(|host| (&host.name, host.phase))
+            .chain(machines)
+            .filter(|(_, phase)| *phase == Phase::Up)
+            .map(|(name, _)| Subject::Host(host_named(name.as_str())))
+            .collect();
         for guest in world.guests() {
             self.host_of.entry(guest.vmid).or_insert_with(|| host_named(guest.host.as_str()));
             if world.is_serving(guest.vmid) {
                 up.push(Subject::Guest(guest.vmid));
             }
         }
+
         for (_, periods) in self.up.iter_mut().filter(|(subject, _)| !up.contains(subject)) {
             if let Some(last) = periods.last_mut() {
                 last.end = last.end.min(now);
             }
         }
+
         for subject in up {
             if !self.is_up(subject) {
                 self.up.entry(subject).or_default().push(now..NEVER);
@@ -182,8 +187,9 @@ impl Diary {
     pub fn open_windows(&self, host: Host, days: std::ops::Range<u32>) -> Vec<Period> {
         let ends = self.windows.iter().skip(1).map(|(since, _)| *since).chain([NEVER]);
         let open = self.windows.iter().zip(ends).flat_map(|((since, windows), until)| {
-            let open = days.clone().filter_map(move |day| windows.get(host)?.on(day));
-            open.map(move |open| open.start.max(*since)..open.end.min(until))
+            days.clone()
+                .filter_map(move |day| windows.get(host)?.on(day))
+                .map(move |open| open.start.max(*since)..open.end.min(until))
         });
         without(open, periods_of(&self.pauses, host))
     }
@@ -209,8 +215,10 @@ impl Diary {
     }
 
     pub fn was_warned(&self, subject: Subject, period: &Period) -> bool {
-        let mut sent = self.warnings.iter().filter(|warning| period.contains(&warning.at));
-        sent.any(|warning| !warning.is_announcement() && self.is_about(warning, subject))
+        self.warnings
+            .iter()
+            .filter(|warning| period.contains(&warning.at))
+            .any(|warning| !warning.is_announcement() && self.is_about(warning, subject))
     }
 }
 

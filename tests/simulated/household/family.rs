@@ -28,6 +28,7 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
     if !is_offered || house.is_taken(HOLIDAY) {
         return None;
     }
+
     let visit = Visit::new(house, app, random);
     let subject = Subject::Guest(app.guest);
     let asked = house.now();
@@ -36,15 +37,18 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
     if just_stopped && app.access == Access::OwnAddress {
         house.excuse(JUST_SHUT_DOWN, subject, house.next(minutes(5) + visit.tries_every));
     }
+
     let is_served = visit.keep_trying(house.home.boot[app.host] + PATIENCE).await;
     let waited = asked..house.now();
     if continues_retries(house, app, asked) {
         house.excuse(STILL_RECONNECTING, subject, waited.clone());
     }
+
     let cut_off = if is_served { visit.stay(random).await } else { None };
     house.diary().held_by_policy.push((app.host, house.next(app.idle)));
     let needs = app.needs_nas.then(|| house.nas.get());
     house.diary().uses.push(Use { subject, host: app.host, needs, waited, cut_off });
+
     if cut_off.is_some() {
         visit.try_to_go_on().await;
     }
@@ -60,6 +64,7 @@ fn continues_retries(house: &House, app: &App, asked: Duration) -> bool {
     let diary = house.diary();
     let last_use = diary.uses.iter().rfind(|used| used.subject == Subject::Guest(app.guest));
     let Some(cut_off) = last_use.and_then(|used| used.cut_off) else { return false };
+
     let by_command = diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(app.host), cut_off);
     let has_door = matches!(app.access, Access::OwnAddress | Access::Proxy);
     has_door && by_command && asked < cut_off + PATIENCE + app.idle
@@ -111,6 +116,7 @@ impl<'h> Visit<'h> {
         };
         let length = minutes(random.u64(length));
         let ends = house.now() + length;
+
         house.want(app.host, length);
         self.set_load(cpu, kilobytes);
         while self.works() && house.now() < ends {
@@ -122,6 +128,7 @@ impl<'h> Visit<'h> {
             house.until(left, || !self.works()).await;
         }
         self.set_load(1, 0);
+
         if kilobytes < THRESHOLD && app.measure == Measure::Default && app.access != Access::Proxy {
             house.excuse(BELOW_THE_THRESHOLDS, Subject::Guest(app.guest), instant(house.now()));
         }
@@ -147,6 +154,7 @@ impl<'h> Visit<'h> {
                 && *subject == Subject::Guest(app.guest)
                 && period.start + minutes(1) > cut_off
         });
+
         if app.access != Access::Knock {
             house.wait(self.tries_every).await;
             self.keep_trying(PATIENCE).await;
@@ -166,7 +174,8 @@ fn set_mounted(house: &House, app: &App, client: &str, mounted: bool) {
 }
 
 fn app_behind<'h>(house: &'h House, doors: &[Access], random: &mut Rng) -> Option<&'h App> {
-    random.choice(Vec::from_iter(house.home.apps.iter().filter(|app| doors.contains(&app.access))))
+    let apps: Vec<_> = house.home.apps.iter().filter(|app| doors.contains(&app.access)).collect();
+    random.choice(apps)
 }
 
 /// A laptop mounts a share of a running guest, and reconnects for days whenever that is off.
@@ -175,6 +184,7 @@ pub async fn mount_share(house: &House, random: &mut Rng) -> Option<()> {
     let client = "192.168.1.7";
     let _laptop = house.take("laptop")?;
     house.until(hours(24), || house.runs(app.guest)).await.then_some(())?;
+
     let ends = house.now() + hours(random.u64(12..96));
     let left = || ends.saturating_sub(house.now());
     let mut has_woken = false;
@@ -225,6 +235,7 @@ pub async fn build(house: &House, random: &mut Rng) -> Option<()> {
     if !house.home.has_runner {
         return None;
     }
+
     house.tell_spot(json!({ "signal": { "builds": 2 } }));
     let length = minutes(random.u64(5..60));
     house.want(host, house.home.boot[host] + length);
@@ -241,8 +252,10 @@ pub async fn press_button(house: &House, random: &mut Rng) -> Option<()> {
     if house.is_up(host) || !owner::is_usable(house, host) {
         return None;
     }
+
     owner::switch_on(house, host);
     house.wait(minutes(random.u64(10..50))).await;
+
     // The manual asks for a command instead if the host is standalone, or may have the vote.
     let may_shut_down = matches!(house.home.shape, Shape::Reference | Shape::Pair);
     if may_shut_down && house.is_up(host) && chance(random, 40) {

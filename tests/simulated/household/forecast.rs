@@ -66,6 +66,7 @@ pub fn forecasts_come_true(threads: usize) -> Result<(), Failed> {
     let seeds = from..from + sample::size("SPOT_FORECAST_SEEDS", 1, 5);
     let panicked = || Verdict { promises_broken: 1, ..Verdict::default() };
     let verdicts = seeds::play_each(seeds, threads, play, panicked);
+
     let (mut figures, result) = sum_up(&verdicts);
     figures["from"] = from.into();
     println!("\n{figures}");
@@ -76,6 +77,7 @@ pub fn a_false_statement_fails() -> Result<(), Failed> {
     let (household, _) = draw::household(1);
     let mut played = household.play_and_leave_alone(Duration::ZERO, Duration::ZERO);
     played.diary.promises_broken.push((Duration::ZERO, "a planted false statement".into()));
+
     let promises_broken = note_broken_promises("planted", &household, &mut played);
     let otherwise_right =
         Verdict { is_right: true, promises_broken, judged: JUDGED_FOR, open: Duration::ZERO };
@@ -93,6 +95,7 @@ fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
     let open: Duration = verdicts.iter().map(|verdict| verdict.open).sum();
     let judged: Duration = verdicts.iter().map(|verdict| verdict.judged).sum();
     let share = (open.div_duration_f64(judged) * 1000.0).round() / 1000.0;
+
     let result = if broken > 0 {
         Err("a promise was broken".into())
     } else if right * 100 < homes * RIGHT_PERCENT {
@@ -102,16 +105,17 @@ fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
     } else {
         Ok(())
     };
-    (
-        json!({ "homes": homes, "right": right, "open_share": share, "promises_broken": broken }),
-        result,
-    )
+
+    let figures =
+        json!({ "homes": homes, "right": right, "open_share": share, "promises_broken": broken });
+    (figures, result)
 }
 
 fn play(seed: u64) -> Verdict {
     let (household, left_alone) = draw::household(seed);
     let mut played = household.play_and_leave_alone(left_alone, JUDGED_FOR);
     let promises_broken = note_broken_promises(&seed.to_string(), &household, &mut played);
+
     let (taken, published) = played.snapshot;
     let whole = taken..taken + JUDGED_FOR;
     let times = story_with(&household.home.story, &[]).times;
@@ -119,6 +123,7 @@ fn play(seed: u64) -> Verdict {
         format!("from {} to {}", times.shown(period.start), times.shown(period.end))
     };
     let since_start = |at: Timestamp| taken + at.duration_since(published.status.at).unsigned_abs();
+
     let mut verdict = Verdict { is_right: true, promises_broken, ..Verdict::default() };
     for (host, may_sleep, periods) in shown_hours(&published) {
         let mut forecast = Forecast::default();
@@ -126,15 +131,23 @@ fn play(seed: u64) -> Verdict {
             let period = since_start(from)..since_start(until);
             let state = if open { "may be on" } else { "is on" };
             let line = format!("FORECAST: {host} {state} {}: {sentence}", shown(&period));
-            played.log.extend((period.start < whole.end).then_some((taken, line)));
-            if open { &mut forecast.open } else { &mut forecast.on }.push(period);
+            if period.start < whole.end {
+                played.log.push((taken, line));
+            }
+            if open {
+                forecast.open.push(period);
+            } else {
+                forecast.on.push(period);
+            }
         }
+
         if may_sleep {
             let known = without([whole.clone()], forecast.open.clone());
             verdict.judged += JUDGED_FOR;
             verdict.open += JUDGED_FOR - known.iter().map(length).sum::<Duration>();
         }
-        let up = Vec::from_iter(played.diary.times_up(Subject::Host(host)));
+
+        let up: Vec<_> = played.diary.times_up(Subject::Host(host)).collect();
         if let Some((period, state)) = forecast.first_error(&up, &whole) {
             let line = format!("{host} was {state} {}, against the forecast", shown(&period));
             eprintln!("seed {seed} ({:?}), {}: {line}", household.home.shape, times.shown(taken));
@@ -142,10 +155,12 @@ fn play(seed: u64) -> Verdict {
             verdict.is_right = false;
         }
     }
+
     if !verdict.is_right || verdict.promises_broken > 0 {
         played.log.sort_by_key(|(at, _)| *at);
-        let lines = played.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
-        write_log(seed, &format!("{}\n{}", household.home.story, String::from_iter(lines)));
+        let log: String =
+            played.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at))).collect();
+        write_log(seed, &format!("{}\n{log}", household.home.story));
     }
     verdict
 }
@@ -165,6 +180,7 @@ fn shown_hours(published: &Published) -> Vec<(Host, bool, Vec<ShownPeriod>)> {
     let policy = published.policy.as_deref().expect("a policy is in force");
     let agenda = Agenda::of(policy, &published.backups, None, published.status.at, DAYS)
         .with_hours(published);
+
     let mut shown = Vec::new();
     for week in Week::of(published, &OnTimes::default(), None).hosts {
         let listed = agenda.hours_of(&week.host);
@@ -181,20 +197,23 @@ impl Forecast {
     fn first_error(&self, up: &[Period], whole: &Period) -> Option<(Period, &'static str)> {
         let outside = [Duration::ZERO..whole.start, whole.end..NEVER];
         let not_on = without(std::iter::once(Duration::ZERO..NEVER), self.on.clone());
-        let edges = not_on.iter().chain(&self.open).flat_map(|period| [period.start, period.end]);
-        let margins =
-            edges.chain([whole.start]).map(|at| widened(&instant(at), TOLERANCE, TOLERANCE));
-        let margins = Vec::from_iter(margins);
+        let margins: Vec<_> = not_on
+            .iter()
+            .chain(&self.open)
+            .flat_map(|period| [period.start, period.end])
+            .chain([whole.start])
+            .map(|at| widened(&instant(at), TOLERANCE, TOLERANCE))
+            .collect();
+
         let on = without(up.to_vec(), [&self.on[..], &self.open, &outside].concat());
         let off = without([whole.clone()], [up, &not_on].concat());
-        let differences = on
-            .into_iter()
+        on.into_iter()
             .map(|period| (period, "on"))
-            .chain(off.into_iter().map(|period| (period, "off")));
-        let errors = differences.filter(|(period, _)| {
-            length(period) > TOLERANCE || !without([period.clone()], margins.clone()).is_empty()
-        });
-        errors.min_by_key(|(period, _)| period.start)
+            .chain(off.into_iter().map(|period| (period, "off")))
+            .filter(|(period, _)| {
+                length(period) > TOLERANCE || !without([period.clone()], margins.clone()).is_empty()
+            })
+            .min_by_key(|(period, _)| period.start)
     }
 }
 

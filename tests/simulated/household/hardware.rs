@@ -33,9 +33,10 @@ fn absence(house: &House, host: Host) -> OpenTrouble<'_> {
         Shape::Stock => house.home.sleepers.iter().any(|host| !house.is_up(host)),
         Shape::Reference | Shape::Pair | Shape::Single => false,
     };
-    match costs_quorum {
-        true => house.trouble(Cause::Outage, Subject::Home),
-        false => house.trouble(Cause::Restart, Subject::Host(host)),
+    if costs_quorum {
+        house.trouble(Cause::Outage, Subject::Home)
+    } else {
+        house.trouble(Cause::Restart, Subject::Host(host))
     }
 }
 
@@ -44,6 +45,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let hardware = house.take(host)?;
     let owner = sit_down(house, host).await?;
+
     house.happen(json!({ "task": { "host": host, "kind": "aptupdate", "for": "3m" } }));
     house.wait(minutes(4)).await;
     install_qemu(house, host);
@@ -51,6 +53,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
     if drains {
         drain(house, host).await;
     }
+
     let subject = Subject::Host(host);
     let since = house.now();
     let defect = chance(random, 20).then(|| {
@@ -60,6 +63,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
             if house.home.shows_cards { Cause::ShownWakeFault } else { Cause::HiddenWakeFault };
         house.trouble(cause, subject)
     });
+
     let away = absence(house, host);
     owner::renew_button_lease(house, host, minutes(10));
     house.happen_after(seconds(random.u64(..30)), json!({ "reboot": host }));
@@ -70,6 +74,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
         house.tell_spot(json!({ "undrain": host }));
     }
     drop(owner);
+
     let defect = defect?;
     when_warned(house, subject, since, random).await;
     let owner = when_free(house).await;
@@ -95,9 +100,11 @@ pub async fn follow_machine_versions(house: &House) -> Option<()> {
     let outdated = || {
         let world = house.world();
         let needed = world.guest(OFFICE)?.qemu;
-        let mut hosts = ["host1", own_host].into_iter();
-        hosts.find(|name| world.host(&(*name).into()).is_some_and(|host| host.qemu < needed))
+        ["host1", own_host]
+            .into_iter()
+            .find(|name| world.host(&(*name).into()).is_some_and(|host| host.qemu < needed))
     };
+
     loop {
         house.until(NEVER, || outdated().is_some()).await;
         let host = outdated()?;
@@ -107,6 +114,7 @@ pub async fn follow_machine_versions(house: &House) -> Option<()> {
         } else {
             house.trouble(Cause::CannotSleep, Subject::Host(own_host))
         };
+
         let is_warned = || house.diary().was_warned(Subject::Guest(OFFICE), &(since..NEVER));
         let is_over = || outdated() != Some(host);
         house.until(NEVER, || is_over() || is_warned()).await;
@@ -134,10 +142,12 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let _hardware = house.take(host)?;
     let owner = sit_down(house, host).await?;
+
     drain(house, host).await;
     let away = absence(house, host);
     house.happen(json!({ "press": host }));
     house.wait(minutes(random.u64(15..35))).await;
+
     let mac = format!("a8:a1:59:01:{:02x}:{:02x}", random.u8(..), random.u8(..));
     let subject = Subject::Host(host);
     let since = house.now();
@@ -145,6 +155,7 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
         house.happen(json!({ "change_mac": { "host": host, "mac": mac } }));
         house.trouble(Cause::ShownWakeFault, subject)
     });
+
     owner::switch_on(house, host);
     wait_for_boot(house, host).await;
     if defect.is_none() && house.home.has_pools {
@@ -153,6 +164,7 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
     house.wait(minutes(5)).await;
     house.tell_spot(json!({ "undrain": host }));
     drop((away, owner));
+
     let defect = defect?;
     when_warned(house, subject, since, random).await;
     let _owner = when_free(house).await;
@@ -171,6 +183,7 @@ pub async fn long_repair(house: &House, random: &mut Rng) -> Option<()> {
     if !is_in_order {
         return None;
     }
+
     let owner = sit_down(house, host).await?;
     let length = hours(random.u64(24..96));
     if house.home.shape == Shape::Single || random.bool() {
@@ -218,10 +231,12 @@ pub async fn die(house: &House, random: &mut Rng) -> Option<()> {
     if house.is_taken(OWNER) {
         return None;
     }
+
     let dead = house.trouble(Cause::Unreachable, Subject::Host(host));
     house.happen(json!({ "cut": host }));
     when_warned(house, Subject::Host(host), house.now(), random).await;
     house.wait(hours(random.u64(..40))).await;
+
     drop((when_free(house).await, dead, hardware));
     after_failed_wake(house, host).await;
     Some(())
@@ -234,15 +249,18 @@ pub async fn pull_plug(house: &House, random: &mut Rng) -> Option<()> {
     if !house.is_up(host) || house.is_taken(OWNER) {
         return None;
     }
+
     let subject = Subject::Host(host);
     let since = house.now();
     let lost = house.trouble(Cause::Unreachable, subject);
     let left_off =
         (house.home.shape == Shape::Single).then(|| house.trouble(Cause::LeftOff, subject));
+
     house.happen(json!({ "cut": host }));
     house.wait(minutes(random.u64(4..15))).await;
     house.happen(json!({ "mains_back": host }));
     let _lost = left_off.is_none().then_some(lost);
+
     let is_warned = || house.diary().was_warned(subject, &(since..NEVER));
     house.until(NEVER, || house.is_up(host) || is_warned()).await;
     house.until(minutes(random.u64(60..600)), || house.is_up(host)).await;
@@ -258,11 +276,17 @@ pub async fn lose_api(house: &House, random: &mut Rng) -> Option<()> {
     if !house.is_up(host) || house.is_taken(OWNER) {
         return None;
     }
+
     let _silent = house.trouble(Cause::Unreachable, Subject::Host(host));
     // No host may be powered off without a fresh report of every member.
-    let others = house.home.boot.keys().filter(|other| **other != host);
-    let _kept_on =
-        Vec::from_iter(others.map(|other| house.trouble(Cause::CannotSleep, Subject::Host(other))));
+    let _kept_on: Vec<_> = house
+        .home
+        .boot
+        .keys()
+        .filter(|other| **other != host)
+        .map(|other| house.trouble(Cause::CannotSleep, Subject::Host(other)))
+        .collect();
+
     house.happen(json!({ "api_down": { "host": host, "for": "9000h" } }));
     when_warned(house, Subject::Host(host), house.now(), random).await;
     house.happen(json!({ "api_down": { "host": host, "for": "1s" } }));
@@ -279,12 +303,14 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
         black_out(house, length, random).await;
         return Some(());
     }
+
     house.tell_spot(json!({ "signal": { "mains": "battery" } }));
     house.wait(length.min(BATTERY_LASTS)).await;
     house.tell_spot(json!({ "signal": { "mains": "online" } }));
     if length > BATTERY_LASTS {
         black_out(house, length - BATTERY_LASTS, random).await;
     }
+
     // Hosts that are off are woken only after a quarter of an hour on mains power.
     house.wait(minutes(15)).await;
     Some(())
@@ -295,6 +321,7 @@ async fn black_out(house: &House, length: Duration, random: &mut Rng) {
     if length > minutes(30) {
         house.excuse(AFTER_A_POWER_CUT, Subject::Home, house.next(length + hours(1)));
     }
+
     let mut hosts: Vec<Host> =
         house.world().hosts().map(|host| host_named(host.name.as_str())).collect();
     hosts.extend(house.world().machines().map(|machine| host_named(machine.name.as_str())));
@@ -309,6 +336,7 @@ async fn black_out(house: &House, length: Duration, random: &mut Rng) {
             house.happen_after(length, json!({ "mains_back": host }));
         }
     }
+
     let down = length + seconds(random.u64(50..90));
     house.reboot_spot(down);
     house.wait(down + minutes(5)).await;
@@ -335,6 +363,7 @@ pub async fn balance(house: &House, random: &mut Rng) -> Option<()> {
     let host = house.home.media_host();
     let _hardware = house.take(host)?;
     let _undone = house.trouble(Cause::CannotSleep, Subject::Host(host));
+
     let ends = house.now() + hours(random.u64(12..30));
     let has_left = || {
         house.is_up(host)
@@ -347,6 +376,7 @@ pub async fn balance(house: &House, random: &mut Rng) -> Option<()> {
             house.wait(minutes(2)).await;
         }
     }
+
     // A sleep that was given up is tried again after a day.
     house.want(host, hours(24));
     Some(())

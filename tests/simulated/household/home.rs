@@ -199,6 +199,7 @@ impl Home {
         if shape != Shape::Single {
             home.add_movers(random);
         }
+
         if chance(random, 70) {
             home.add_backup(random);
         }
@@ -208,6 +209,7 @@ impl Home {
             let policy = json!({ "name": "ci", "hosts": [home.game_host()], "when": "builds > 0" });
             home.add("/policy/policies", policy);
         }
+
         home.has_rule_for_all = shape == Shape::Single || random.bool();
         if home.has_rule_for_all {
             home.add(
@@ -220,12 +222,14 @@ impl Home {
                 json!({ "match": { "vmid": [103] }, "otherwise": "shutdown" }),
             );
         }
+
         if chance(random, 35) {
             home.add_upkeep(random);
         }
         if chance(random, 30) {
             setup::write_policy(&mut home);
         }
+
         if shape == Shape::Reference {
             home.boot.insert(FOURTH_HOST, minutes(8));
         }
@@ -238,8 +242,11 @@ impl Home {
     }
 
     pub fn starts_with_power(&self, host: Host) -> bool {
-        let mut hosts = self.story["hosts"].as_array().into_iter().flatten();
-        hosts.any(|keys| keys["name"] == host && keys["starts_with_power"] == true)
+        self.story["hosts"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|keys| keys["name"] == host && keys["starts_with_power"] == true)
     }
 
     pub fn may_sleep(&self, host: Host) -> bool {
@@ -258,13 +265,15 @@ impl Home {
     /// An old host with one guest, which will be retired some day.
     fn add_fourth_host(&mut self, rule: Value, random: &mut Rng) {
         let mut hardware = self.story["hosts"][0].clone();
-        (hardware["name"], hardware["mac"]) = (json!(FOURTH_HOST), json!(FOURTH_MAC));
+        hardware["name"] = json!(FOURTH_HOST);
+        hardware["mac"] = json!(FOURTH_MAC);
         self.add("/hosts", hardware);
         self.story["policy"]["hosts"][FOURTH_HOST] = rule;
         if self.may_sleep(FOURTH_HOST) {
             self.story["hosts"][0]["votes"] = json!(4);
             self.add_window(FOURTH_HOST, random);
         }
+
         let vmid = Vmid(140);
         let mut printer = guest(vmid, "ct", "printer", FOURTH_HOST);
         printer["onboot"] = json!(true);
@@ -323,6 +332,7 @@ impl Home {
             has_rule_for_all: false,
             shows_cards: chance(random, 70),
         };
+
         if shape != Shape::Single {
             home.add("/hosts", json!({ "name": "host1", "starts_with_power": true }));
             home.story["policy"]["hosts"]["host1"] = json!({ "tier": "low" });
@@ -330,6 +340,7 @@ impl Home {
         if shape == Shape::Pair {
             home.story["policy"]["quorum"] = json!({ "qnetd": "outside" });
         }
+
         for host in home.sleepers.clone() {
             home.add_sleeper(host, random);
         }
@@ -362,11 +373,13 @@ impl Home {
         };
         self.story["policy"]["hosts"][host] = rule;
         self.boot.insert(host, seconds(boot + shutdown) + minutes(6));
+
         let hardware = json!({
             "name": host, "state": "on", "wol": "armed", "starts_with_power": chance(random, 40),
             "boot_seconds": boot, "shutdown_seconds": shutdown,
         });
         self.add("/hosts", hardware);
+
         if chance(random, if host == "host3" { 35 } else { 80 }) {
             self.add_window(host, random);
         }
@@ -387,6 +400,7 @@ impl Home {
             guest["spikes"] =
                 json!({ "every": "12h", "offset": format!("{}m", random.u32(1..700)) });
         }
+
         rule["match"] = if random.bool() {
             json!({ "name": guest["name"] })
         } else {
@@ -394,6 +408,7 @@ impl Home {
             json!({ "tag": guest["name"] })
         };
         rule["otherwise"] = json!("shutdown");
+
         self.add("/guests", guest);
         self.add("/policy/guests", rule);
     }
@@ -417,6 +432,7 @@ impl Home {
         let access =
             pick(random, &[Access::OwnAddress, Access::OwnAddress, Access::Proxy, doorless]);
         let measure = if chance(random, 35) { own_measure } else { Measure::Default };
+
         let mut guest = guest(vmid, if access == Access::Knock { "vm" } else { "ct" }, name, host);
         let mut rule = match measure {
             Measure::Signal => {
@@ -427,12 +443,14 @@ impl Home {
             Measure::Default if access == doorless || random.bool() => json!({ "in_use": "wait" }),
             Measure::Default => json!({}),
         };
+
         let needs_nas = self.has_nas && pastime != Pastime::Game;
         if needs_nas {
             rule["needs"] = json!(["truenas"]);
             guest["onboot"] = self.story["guests"][0]["onboot"].clone();
             guest["startup"] = json!({ "order": 2 });
         }
+
         let idle = pick(random, &[20, 20, 30]);
         let mut door = json!({ "guest": vmid, "idle": format!("{idle}m"), "ignore": [MONITOR] });
         match access {
@@ -443,11 +461,14 @@ impl Home {
             }
             Access::Proxy => self.story["settings"]["doors"][name] = door,
             Access::Knock => {
-                (rule["knock"], rule["idle"]) = (json!(true), json!("5m"));
-                (guest["state"], guest["onboot"]) = (json!("stopped"), json!(false));
+                rule["knock"] = json!(true);
+                rule["idle"] = json!("5m");
+                guest["state"] = json!("stopped");
+                guest["onboot"] = json!(false);
             }
             Access::Window => {}
         }
+
         self.add_guest(guest, rule, random);
         let idle = minutes(if access == doorless { 0 } else { idle });
         self.apps.push(App { name, pastime, guest: vmid, host, access, measure, needs_nas, idle });
@@ -458,10 +479,12 @@ impl Home {
         for host in list(&mut self.story["hosts"]) {
             host["bridges"] = json!([bridge]);
         }
+
         for (vmid, kind, name) in [(OFFICE, "vm", "office"), (Vmid(131), "ct", "wiki")] {
             if !chance(random, 35) {
                 continue;
             }
+
             let host = pick(random, &self.sleepers);
             let mut guest = guest(vmid, kind, name, host);
             let mut rule = json!({ "match": { "vmid": [vmid] }, "prefer": [host, "host1"] });
@@ -478,6 +501,7 @@ impl Home {
                 guest["ha"] = json!("started");
                 self.ha_guest = Some(vmid);
             }
+
             self.movers.push(vmid);
             self.add("/guests", guest);
             self.add("/policy/guests", rule);
@@ -507,6 +531,7 @@ impl Home {
                 hosts.clone_from(&self.sleepers);
             }
         }
+
         let hour = pick(random, &[1, 3, 4]);
         let job = json!({
             "id": "nightly", "schedule": format!("{hour}:30"), "storage": "pbs",
@@ -514,6 +539,7 @@ impl Home {
         });
         self.add("/storages", storage);
         self.add("/backups", job);
+
         if has_policy {
             let mut jobs = json!({ "storage": "pbs" });
             if self.shape == Shape::Single || random.bool() {
@@ -522,6 +548,7 @@ impl Home {
             let policy = json!({ "name": "backups", "hosts": hosts, "for_backups": jobs });
             self.add("/policy/policies", policy);
         }
+
         self.backup = Some(Backup { time: hours(hour) + minutes(30), hosts, has_policy });
     }
 }

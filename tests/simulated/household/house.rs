@@ -75,7 +75,8 @@ pub fn read_story(text: String) -> Story {
 /// The shortest story with this head and these events.
 pub fn story_with(head: &Value, events: &[Value]) -> Story {
     let mut story = head.clone();
-    (story["events"], story["expect"]) = (json!(events), json!([]));
+    story["events"] = json!(events);
+    story["expect"] = json!([]);
     story["ends"] = json!("Mon 00:01");
     read_story(story.to_string())
 }
@@ -150,9 +151,12 @@ impl House {
     /// The owner gives up the window of `host` that is open, or opens within half an hour. Returns
     /// how long that would have lasted.
     pub fn skip_window(&self, host: Host) -> Duration {
-        let mut windows = self.windows_of_today(host).into_iter();
-        let skipped = windows.rfind(|open| open.start < self.now() + minutes(30));
-        let left = skipped.map(|open| open.end.saturating_sub(self.now())).unwrap_or_default();
+        let left = self
+            .windows_of_today(host)
+            .into_iter()
+            .rfind(|open| open.start < self.now() + minutes(30))
+            .map(|open| open.end.saturating_sub(self.now()))
+            .unwrap_or_default();
         self.diary().pauses.push((host, self.next(left)));
         left
     }
@@ -217,12 +221,15 @@ impl House {
         let now = self.now();
         let troubles = &mut self.diary().troubles;
         let open = troubles.iter_mut().find(|trouble| {
-            (trouble.cause, trouble.subject, trouble.period.end)
-                == (Cause::ShownWakeFault, subject, NEVER)
+            trouble.cause == Cause::ShownWakeFault
+                && trouble.subject == subject
+                && trouble.period.end == NEVER
         });
+
         if let Some(open) = open {
             let period = open.period.start..now;
-            (open.cause, open.period.start) = (Cause::HiddenWakeFault, now);
+            open.cause = Cause::HiddenWakeFault;
+            open.period.start = now;
             troubles.push(Trouble { cause: Cause::ShownWakeFault, subject, period });
         }
     }
@@ -248,12 +255,14 @@ impl House {
         if let Some(node) = event.get("add_node") {
             list(&mut self.present.borrow_mut()["hosts"]).push(json!({ "name": node["host"] }));
         }
-        let read = serde_json::from_value(event.clone());
-        let read = read.unwrap_or_else(|why| panic!("{event}: {why}"));
+
+        let read =
+            serde_json::from_value(event.clone()).unwrap_or_else(|why| panic!("{event}: {why}"));
         let mut world = self.world();
         world.add_script(vec![Scripted::after(self.now() + delay, read)]);
         let now = world.now();
         world.advance_to(now);
+
         self.done.borrow_mut().push((self.now() + delay, event));
     }
 
@@ -265,6 +274,7 @@ impl House {
         if let [(_, ScenarioEvent::Policy(PolicyUpdate::Valid { commit, .. }))] = &mut read[..] {
             *commit = format!("edit-{}", self.now().as_secs()).into();
         }
+
         move || {
             self.for_spot.borrow_mut().extend(read.iter().map(|(_, event)| event.clone()));
             self.done.borrow_mut().push((self.now(), event.clone()));
@@ -295,6 +305,7 @@ impl House {
         windows.remove(host);
         windows.extend(window.map(|window| (host, window)));
         self.diary().windows.push((self.now(), windows));
+
         self.edit_policy(|policy| {
             let policies = list(&mut policy["policies"]);
             policies.retain(|other| other["name"] != format!("{host}-hours"));
@@ -305,8 +316,11 @@ impl House {
     /// The keys with which a guest was created.
     pub fn keys_of(&self, guest: Vmid) -> Value {
         let mut story = self.present.borrow_mut();
-        let found = list(&mut story["guests"]).iter().find(|keys| keys["vmid"] == guest.0);
-        found.expect("the household has created it").clone()
+        list(&mut story["guests"])
+            .iter()
+            .find(|keys| keys["vmid"] == guest.0)
+            .expect("the household has created it")
+            .clone()
     }
 
     pub fn unused_vmid(&self) -> Vmid {

@@ -22,8 +22,9 @@ pub struct Inbox {
 impl Inbox {
     pub fn create(path: &Path, home: &Home) -> Inbox {
         let folder = path.parent().expect("the file is in a folder");
-        let created = fs::create_dir_all(folder).and_then(|()| File::create(path));
-        let mut file = created.expect("the target folder can be written");
+        let mut file = fs::create_dir_all(folder)
+            .and_then(|()| File::create(path))
+            .expect("the target folder can be written");
         writeln!(file, "# {:?}: {}", home.shape, home.story)
             .and_then(|()| writeln!(file, "# day\ttime\tlevel\tkind\tcode\tsentence\tremedy"))
             .expect("the file can be written");
@@ -52,6 +53,7 @@ fn lines(notice: &NoticeContent) -> Vec<String> {
     let over = |(key, (sentence, _)): (&AlertKey, &(String, String))| {
         format!("over ({})\t\t{}\t{sentence}\t", notice.severity.word(), key.topic.code())
     };
+
     let new = notice.alerts.iter().map(|alert| line(alert.severity.word(), alert));
     let reminded = notice.reminded.iter().map(|alert| line("reminder", alert));
     new.chain(reminded).chain(notice.ended.iter().zip(&notice.sentences).map(over)).collect()

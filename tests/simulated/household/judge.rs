@@ -73,9 +73,12 @@ pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
     harms.extend(judge.lost_backups());
     harms.extend(HOSTS.into_iter().flat_map(|host| judge.waste(host)));
     harms.extend(judge.needless_wakes());
-    let added_up =
-        Vec::from_iter(HOSTS.into_iter().filter_map(|host| judge.added_up(host, &harms)));
+
+    // Short harms are added up before they are dropped.
+    let added_up: Vec<_> =
+        HOSTS.into_iter().filter_map(|host| judge.added_up(host, &harms)).collect();
     harms.retain(|harm| length(&harm.finding.period) > harm.tolerance);
+
     let mut findings: Vec<Finding> =
         harms.iter().filter_map(|harm| judge.unforgiven(harm)).collect();
     findings.extend(added_up);
@@ -86,6 +89,7 @@ pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
         period: instant(*at),
         what: what.clone(),
     }));
+
     findings.sort_by_key(|finding| finding.period.start);
     findings
 }
@@ -93,24 +97,34 @@ pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
 impl Judge<'_> {
     fn failed_uses(&self) -> Vec<Harm> {
         let mut harms = Vec::new();
-        for wish in &self.diary.uses {
-            let needs = wish.needs.map(Subject::Guest).into_iter();
-            let depends_on: Vec<Subject> = needs.chain([Subject::Host(wish.host)]).collect();
-            let mut apps = self.home.apps.iter().filter(|app| app.access != Access::Window);
+        for usage in &self.diary.uses {
+            let depends_on: Vec<Subject> = usage
+                .needs
+                .map(Subject::Guest)
+                .into_iter()
+                .chain([Subject::Host(usage.host)])
+                .collect();
+            let is_requested = self
+                .home
+                .apps
+                .iter()
+                .filter(|app| app.access != Access::Window)
+                .any(|app| Subject::Guest(app.guest) == usage.subject);
+
             harms.push(Harm {
                 depends_on: depends_on.clone(),
-                tolerance: self.home.boot[wish.host],
-                is_requested: apps.any(|app| Subject::Guest(app.guest) == wish.subject),
+                tolerance: self.home.boot[usage.host],
+                is_requested,
                 ..Harm::new(
                     Count::UsesFailed,
-                    wish.subject,
-                    wish.waited.clone(),
+                    usage.subject,
+                    usage.waited.clone(),
                     "was asked for in vain",
                 )
             });
-            harms.extend(wish.cut_off.map(|at| Harm {
+            harms.extend(usage.cut_off.map(|at| Harm {
                 depends_on,
-                ..Harm::new(Count::UsesFailed, wish.subject, instant(at), "was cut off in use")
+                ..Harm::new(Count::UsesFailed, usage.subject, instant(at), "was cut off in use")
             }));
         }
         harms
@@ -120,7 +134,8 @@ impl Judge<'_> {
     fn missed_hours(&self) -> Vec<Harm> {
         let mut harms = Vec::new();
         let mut expect = |subject, host, hours: Vec<Period>, tolerance| {
-            let server = self.storage_host().filter(|_| subject == Subject::Guest(DESKTOP));
+            let server =
+                if subject == Subject::Guest(DESKTOP) { self.storage_host() } else { None };
             let hours = hours.into_iter().map(|open| open.start..open.end.min(self.whole.end));
             for gap in without(hours, self.diary.times_up(subject)) {
                 let is_edit = self.diary.windows.iter().any(|(since, _)| *since == gap.start);
@@ -135,9 +150,11 @@ impl Judge<'_> {
                 });
             }
         };
+
         for host in self.home.boot.keys() {
             expect(Subject::Host(host), *host, self.windows(host), LATE);
         }
+
         let host = self.home.media_host();
         // Guests are not started for half an hour or less.
         let long = self.windows(host).into_iter().filter(|open| length(open) > minutes(45));
@@ -147,6 +164,7 @@ impl Judge<'_> {
                 self.storage_host().into_iter().chain([host]).map(|host| self.home.boot[host]);
             expect(Subject::Guest(DESKTOP), host, long.collect(), boots.sum());
         }
+
         for guest in &self.home.movers {
             let always = vec![self.whole.clone()];
             expect(Subject::Guest(*guest), self.diary.host_of[guest], always, minutes(10));
@@ -164,9 +182,9 @@ impl Judge<'_> {
     }
 
     fn backup_runs(&self) -> impl Iterator<Item = Period> {
-        let begins =
-            (0..self.days).filter_map(|day| Some(local(day, self.home.backup.as_ref()?.time)));
-        begins.map(|at| at..at + BACKUP_WITHIN)
+        (0..self.days)
+            .filter_map(|day| Some(local(day, self.home.backup.as_ref()?.time)))
+            .map(|at| at..at + BACKUP_WITHIN)
     }
 
     fn backup_hosts(&self) -> &[Host] {
@@ -174,18 +192,27 @@ impl Judge<'_> {
     }
 
     fn lost_backups(&self) -> impl Iterator<Item = Harm> {
-        let lost =
-            self.backup_runs().filter(|run| self.diary.backups.range(run.clone()).count() == 0);
-        lost.map(|run| {
-            let hosts =
-                self.backup_hosts().iter().copied().chain(self.storage_host()).map(Subject::Host);
-            Harm {
-                depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
-                // An excuse for any part of the run covers all of it.
-                tolerance: BACKUP_WITHIN - Duration::from_secs(1),
-                ..Harm::new(Count::BackupsLost, Subject::Guest(PHOTOS), run, "was not backed up")
-            }
-        })
+        self.backup_runs().filter(|run| self.diary.backups.range(run.clone()).count() == 0).map(
+            |run| {
+                let hosts = self
+                    .backup_hosts()
+                    .iter()
+                    .copied()
+                    .chain(self.storage_host())
+                    .map(Subject::Host);
+                Harm {
+                    depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
+                    // An excuse for any part of the run covers all of it.
+                    tolerance: BACKUP_WITHIN - Duration::from_secs(1),
+                    ..Harm::new(
+                        Count::BackupsLost,
+                        Subject::Guest(PHOTOS),
+                        run,
+                        "was not backed up",
+                    )
+                }
+            },
+        )
     }
 
     /// When anybody or anything wanted `host` to be on.
@@ -193,6 +220,7 @@ impl Judge<'_> {
         if !self.home.may_sleep(host) && !self.backup_hosts().contains(&host) {
             return vec![self.whole.clone()];
         }
+
         let mut wanted = self.windows(host);
         wanted.extend(periods_of(&self.diary.wanted, host));
         wanted.extend(periods_of(&self.diary.by_hand, host));
@@ -217,11 +245,14 @@ impl Judge<'_> {
         let wanted = self.wanted(host);
         let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
         let up = without(up, periods_of(&self.diary.held_by_policy, host));
-        let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
-            tolerance: ON_FOR_NOTHING,
-            ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")
-        });
-        let mut harms: Vec<Harm> = idle.collect();
+        let mut harms: Vec<Harm> = without(up, wanted.clone())
+            .into_iter()
+            .map(|period| Harm {
+                tolerance: ON_FOR_NOTHING,
+                ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")
+            })
+            .collect();
+
         for (at, guest, _) in self.diary.starts.iter().filter(|(.., on)| *on == host) {
             let start =
                 |what| Harm::new(Count::UnwantedStarts, Subject::Guest(*guest), instant(*at), what);
@@ -240,16 +271,18 @@ impl Judge<'_> {
     fn added_up(&self, host: Host, harms: &[Harm]) -> Option<Finding> {
         let count = Count::HostsOnForNothing;
         let subject = Subject::Host(host);
-        let idle = harms
+        let short = harms
             .iter()
-            .filter(|harm| (harm.finding.count, harm.finding.subject) == (count, subject));
-        let parts = idle.flat_map(|harm| self.unforgiven_parts(harm));
-        let short = parts.filter(|part| length(part) <= ON_FOR_NOTHING);
+            .filter(|harm| harm.finding.count == count && harm.finding.subject == subject)
+            .flat_map(|harm| self.unforgiven_parts(harm))
+            .filter(|part| length(part) <= ON_FOR_NOTHING);
         let wasted = without(short, self.may_be_on(host, AFTERWARDS));
+
         let is_too_much = |last: &&Period| {
             let week = last.end.saturating_sub(ADDED_UP_OVER)..last.end;
-            let within = wasted.iter().filter(|part| week.contains(&part.start));
-            within.map(length).sum::<Duration>() > ON_FOR_NOTHING
+            let total: Duration =
+                wasted.iter().filter(|part| week.contains(&part.start)).map(length).sum();
+            total > ON_FOR_NOTHING
         };
         let what = format!("{subject} was on for nothing again and again");
         Some(Finding { count, subject, period: wasted.iter().find(is_too_much)?.clone(), what })
@@ -257,8 +290,9 @@ impl Judge<'_> {
 
     /// When `host` was wanted or held by the policy, with the time before and this time `after`.
     fn may_be_on(&self, host: Host, after: Duration) -> impl Iterator<Item = Period> {
-        let held = periods_of(&self.diary.held_by_policy, host);
-        held.chain(self.wanted(host)).map(move |period| widened(&period, AHEAD, after))
+        periods_of(&self.diary.held_by_policy, host)
+            .chain(self.wanted(host))
+            .map(move |period| widened(&period, AHEAD, after))
     }
 
     /// A host may also be woken to fetch a guest that should always run.
@@ -268,6 +302,7 @@ impl Judge<'_> {
             let runs = |guest: &Vmid| self.diary.times_up(Subject::Guest(*guest)).any(is_then);
             let is_wanted =
                 at + AHEAD > self.whole.end || self.may_be_on(host, RECOVERY).any(is_then);
+
             let what = if periods_of(&self.diary.repairs, host).any(is_then) {
                 "was woken during its repair"
             } else if !is_wanted && self.home.movers.iter().all(runs) {
@@ -280,23 +315,31 @@ impl Judge<'_> {
     }
 
     fn unforgiven(&self, harm: &Harm) -> Option<Finding> {
-        let mut left = self.unforgiven_parts(harm).into_iter();
-        let period = left.find(|part| length(part) > harm.tolerance)?;
+        let period =
+            self.unforgiven_parts(harm).into_iter().find(|part| length(part) > harm.tolerance)?;
         Some(Finding { period, ..harm.finding.clone() })
     }
 
     fn unforgiven_parts(&self, harm: &Harm) -> Vec<Period> {
         let Finding { count, period, .. } = &harm.finding;
-        let excused = self.diary.excused.iter().filter(|(exception, subject, _)| {
-            exception.excuses.contains(count) && harm.involves(*subject)
-        });
-        let unavoidable = self.diary.troubles.iter().filter(|trouble| {
-            self.makes_unavoidable(trouble, harm) && self.is_known_in_time(trouble, harm)
-        });
-        let forgiven = excused.map(|(.., period)| period.clone());
-        let forgiven = forgiven
-            .chain(unavoidable.map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY)));
-        without([period.clone()], forgiven)
+        let excused = self
+            .diary
+            .excused
+            .iter()
+            .filter(|(exception, subject, _)| {
+                exception.excuses.contains(count) && harm.involves(*subject)
+            })
+            .map(|(.., period)| period.clone());
+        let unavoidable = self
+            .diary
+            .troubles
+            .iter()
+            .filter(|trouble| {
+                self.makes_unavoidable(trouble, harm) && self.is_known_in_time(trouble, harm)
+            })
+            .map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY));
+
+        without([period.clone()], excused.chain(unavoidable))
     }
 
     fn makes_unavoidable(&self, trouble: &Trouble, harm: &Harm) -> bool {
@@ -305,6 +348,7 @@ impl Judge<'_> {
         let is_own = harm.involves(trouble.subject);
         // With equal votes, the other host stands in for one that is away.
         let stands_in = self.home.shape == Shape::Stock && !is_loss;
+
         match trouble.cause {
             Cause::Outage | Cause::Restart => is_own && is_loss || stands_in,
             Cause::Unreachable | Cause::HiddenWakeFault => is_own || stands_in,
@@ -334,26 +378,31 @@ impl Judge<'_> {
                 wrong.push((over, "called over while it lasts", warning));
             }
         }
-        let unhelped = self.diary.unhelped.iter();
-        wrong.extend(unhelped.map(|(at, warning)| (*at, "its remedy did not help", warning)));
-        let findings = wrong.into_iter().map(|(at, fault, warning)| Finding {
-            count: Count::WrongMessages,
-            subject: warning.subject(),
-            period: instant(at),
-            what: format!("{fault} ({}): {}", warning.code, warning.sentence),
-        });
-        findings.collect()
+        for (at, warning) in &self.diary.unhelped {
+            wrong.push((*at, "its remedy did not help", warning));
+        }
+
+        wrong
+            .into_iter()
+            .map(|(at, fault, warning)| Finding {
+                count: Count::WrongMessages,
+                subject: warning.subject(),
+                period: instant(at),
+                what: format!("{fault} ({}): {}", warning.code, warning.sentence),
+            })
+            .collect()
     }
 
     fn is_founded(&self, warning: &Warning, harms: &[Harm]) -> bool {
         let is_during =
             |period: &Period| widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at);
-        if warning.is_announcement() {
-            let mut by_hand = periods_of(&self.diary.by_hand, warning.host.unwrap_or_default());
-            if by_hand.any(|period| is_during(&period)) {
-                return true;
-            }
+        if warning.is_announcement()
+            && periods_of(&self.diary.by_hand, warning.host.unwrap_or_default())
+                .any(|period| is_during(&period))
+        {
+            return true;
         }
+
         let has_trouble = self.diary.troubles.iter().any(|trouble| {
             let concerns_quorum = self.home.shape == Shape::Stock
                 && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
@@ -361,6 +410,7 @@ impl Judge<'_> {
                 && is_during(&trouble.period)
                 && (concerns_quorum || self.diary.is_about(warning, trouble.subject))
         });
+
         // A backup is worth a warning also if the owner has caused its loss, and beforehand.
         let has_harm = harms.iter().any(|harm| match harm.finding.count {
             Count::BackupsLost => {
@@ -373,6 +423,7 @@ impl Judge<'_> {
                     && self.unforgiven(harm).is_some()
             }
         });
+
         let is_kept_off = self.diary.excused.iter().any(|(exception, _, period)| {
             exception.excuses.contains(&Count::BackupsLost) && period.contains(&warning.at)
         });
@@ -380,6 +431,7 @@ impl Judge<'_> {
             && (is_kept_off || warning.at + hours(24) > self.whole.end);
         // No drawn cluster has a vote to spare.
         let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
+
         has_trouble || has_harm || foretells || is_at_risk || self.reminds_of_repair(warning)
     }
 
@@ -399,38 +451,47 @@ impl Judge<'_> {
             .host
             .or(warning.guest.and_then(|guest| self.diary.host_of.get(&guest).copied()));
         let Some(host) = host else { return false };
+
         // The reminder of a drain says nothing about a defect that its host has as well.
         if warning.code == "drained_long" {
             return periods_of(&self.diary.repairs, host).any(|repair| repair.contains(&at));
         }
+
         let subject = Subject::Host(host);
         let is_up = self
             .diary
             .times_up(subject)
             .any(|up| widened(&up, Duration::ZERO, RECOVERY).contains(&at));
         let is_still_on = self.diary.times_up(subject).any(|up| up.contains(&at));
-        let mut defects = self.diary.troubles.iter().filter(|trouble| {
-            trouble.subject == subject
-                && trouble.period.contains(&warning.at)
-                && trouble.period.contains(&at)
-        });
-        defects.any(|trouble| match trouble.cause {
-            Cause::Unreachable | Cause::LeftOff => !warning.guest.is_some_and(runs),
-            Cause::HiddenWakeFault => !is_up,
-            Cause::CannotSleep | Cause::ShownWakeFault => {
-                is_still_on && !self.had_other_trouble(warning)
-            }
-            Cause::NoPolicyForBackups => warning.code.contains("backup"),
-            Cause::Outage | Cause::Restart | Cause::Harmless => false,
-        })
+
+        self.diary
+            .troubles
+            .iter()
+            .filter(|trouble| {
+                trouble.subject == subject
+                    && trouble.period.contains(&warning.at)
+                    && trouble.period.contains(&at)
+            })
+            .any(|trouble| match trouble.cause {
+                Cause::Unreachable | Cause::LeftOff => !warning.guest.is_some_and(runs),
+                Cause::HiddenWakeFault => !is_up,
+                Cause::CannotSleep | Cause::ShownWakeFault => {
+                    is_still_on && !self.had_other_trouble(warning)
+                }
+                Cause::NoPolicyForBackups => warning.code.contains("backup"),
+                Cause::Outage | Cause::Restart | Cause::Harmless => false,
+            })
     }
 
     fn had_other_trouble(&self, warning: &Warning) -> bool {
-        let periods = self
+        let troubles = self
             .diary
             .troubles
             .iter()
-            .map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY));
-        periods.filter(|period| period.contains(&warning.at)).count() > 1
+            .filter(|trouble| {
+                widened(&trouble.period, Duration::ZERO, RECOVERY).contains(&warning.at)
+            })
+            .count();
+        troubles > 1
     }
 }

@@ -96,6 +96,7 @@ impl Episode {
 /// table, change none of them.
 pub fn draw(random: &mut Rng, days: u32) -> Vec<Episode> {
     const TRIES_A_DAY: u32 = 3;
+
     let mut episodes = Vec::new();
     for kind in KINDS {
         let mut random = random.fork();
@@ -106,6 +107,7 @@ pub fn draw(random: &mut Rng, days: u32) -> Vec<Episode> {
             }
         }
     }
+
     episodes.sort_by_key(|episode| (episode.day, episode.time));
     episodes
 }

@@ -56,6 +56,7 @@ fn main() {
     let cores = thread::available_parallelism().map_or(1, usize::from);
     // The memory of the process can be measured only while nothing else runs.
     let threads = arguments.test_threads.replace(1).unwrap_or(cores);
+
     let trials = vec![
         Trial::test("each exception rests on the manual", exceptions_rest_on_the_manual),
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
@@ -67,6 +68,7 @@ fn main() {
     ];
     // A few days cannot show growth.
     let trials = sample::of(&arguments, trials, |_, name| !name.contains("grow"));
+
     let conclusion = libtest_mimic::run(&arguments, trials);
     ClaimCounts::print_total();
     conclusion.exit();
@@ -88,7 +90,8 @@ fn exceptions_rest_on_the_manual() -> Result<(), Failed> {
     let mut missing = Vec::new();
     for exception in exceptions::ALL {
         let page = fs::read_to_string(spot_testkit::root().join("docs").join(exception.page))?;
-        if !Vec::from_iter(page.split_whitespace()).join(" ").contains(exception.words) {
+        let text = page.split_whitespace().collect::<Vec<_>>().join(" ");
+        if !text.contains(exception.words) {
             missing.push(format!("docs/{} no longer says: {}", exception.page, exception.words));
         }
     }
@@ -107,9 +110,11 @@ fn costs_do_not_grow() -> Result<(), Failed> {
     let meter = Rc::new(Meter::new(true));
     let path = folder().join(format!("{}-notifications.tsv", first_seed()));
     let inbox = Inbox::create(&path, &household.home);
+
     let outcome = household.play_with(Some(meter.clone()), Some(inbox));
     eprintln!("The notifications are in {}.", path.display());
     print_findings(first_seed(), &household, &outcome);
+
     let (costs, grown) = meter.growth();
     let mut figures = figures(&[outcome], household.days);
     figures["costs"] = costs;
@@ -135,8 +140,11 @@ fn right(outcomes: &[Outcome]) -> usize {
 }
 
 fn total(outcomes: &[Outcome], count: Count) -> usize {
-    let findings = outcomes.iter().flat_map(|outcome| &outcome.findings);
-    findings.filter(|finding| finding.count == count).count()
+    outcomes
+        .iter()
+        .flat_map(|outcome| &outcome.findings)
+        .filter(|finding| finding.count == count)
+        .count()
 }
 
 fn figures(outcomes: &[Outcome], days: u32) -> Value {
@@ -163,6 +171,7 @@ fn play(seed: u64, days: u32) -> Outcome {
     let household = Household::draw(seed, days);
     let mut outcome = household.play(None);
     print_findings(seed, &household, &outcome);
+
     if let Some(finding) = outcome.findings.first().cloned() {
         let mut case = Case { household, finding };
         if sample::size("SPOT_HOUSEHOLD_SHRINK", 0, 0) == 0 {
@@ -177,6 +186,7 @@ fn play(seed: u64, days: u32) -> Outcome {
             }
         }
     }
+
     Outcome { events: Vec::new(), log: Vec::new(), ..outcome }
 }
 
@@ -199,18 +209,21 @@ fn print_findings(seed: u64, household: &Household, outcome: &Outcome) {
 fn write_files(seed: u64, case: &Case, outcome: &mut Outcome) -> String {
     let folder = folder();
     let times = story_with(&case.household.home.story, &[]).times;
-    let findings = outcome.findings.iter();
-    outcome
-        .log
-        .extend(findings.map(|found| (found.period.start, format!("WRONG: {}", found.what))));
+
+    for finding in &outcome.findings {
+        outcome.log.push((finding.period.start, format!("WRONG: {}", finding.what)));
+    }
     outcome.log.sort_by_key(|(at, _)| *at);
-    let log = outcome.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
+    let log: String =
+        outcome.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at))).collect();
+
     let story = case.story(&outcome.events);
     let path = folder.join(format!("{seed}.yaml"));
     fs::create_dir_all(&folder)
-        .and_then(|()| fs::write(path.with_extension("log"), String::from_iter(log)))
+        .and_then(|()| fs::write(path.with_extension("log"), log))
         .and_then(|()| fs::write(&path, &story))
         .expect("the target folder can be written");
+
     eprintln!("  See {} and the log beside it.", path.display());
     story
 }

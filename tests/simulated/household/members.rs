@@ -18,13 +18,14 @@ fn is_member(house: &House) -> bool {
 
 /// `spot up --all --for 4h`, if all hosts are in order.
 async fn wake_all(house: &House) -> Option<Taken<'_>> {
-    let mut hosts =
-        Vec::from_iter(house.world().hosts().map(|host| host_named(host.name.as_str())));
+    let mut hosts: Vec<_> =
+        house.world().hosts().map(|host| host_named(host.name.as_str())).collect();
     let is_possible = hosts.iter().all(|host| owner::is_usable(house, host));
     let owner = house.take(OWNER)?;
     if !is_possible || house.is_taken(HOLIDAY) {
         return None;
     }
+
     hosts.retain(|host| house.home.may_sleep(host));
     house.tell_spot(json!({ "up": hosts, "for": written(LEASE), "yes": true }));
     house.diary().by_hand.extend(hosts.iter().map(|host| (*host, house.next(LEASE))));
@@ -46,6 +47,7 @@ pub async fn add_host(house: &House, random: &mut Rng) -> Option<()> {
     if is_member(house) {
         return None;
     }
+
     let _owner = wake_all(house).await?;
     let unknown = house.trouble(Cause::Harmless, Subject::Host(FOURTH_HOST));
     house.happen(json!({ "add_node": { "host": FOURTH_HOST, "mac": FOURTH_MAC } }));
@@ -55,10 +57,12 @@ pub async fn add_host(house: &House, random: &mut Rng) -> Option<()> {
         house.happen(json!({ "edit_votes": { "host": "host1", "votes": 4 } }));
         house.happen(json!({ "raise_config": true }));
     }
+
     house.wait(minutes(random.u64(2..25))).await;
     reload(house).await;
     house.edit_policy(|policy| policy["hosts"][FOURTH_HOST] = rule);
     drop(unknown);
+
     if sleeps {
         house.edit_policy(|policy| policy["hosts"][FOURTH_HOST]["wake"]["proven"] = json!(false));
         house.set_window(FOURTH_HOST, Some(Window::draw(random)));
@@ -71,15 +75,20 @@ pub async fn add_host(house: &House, random: &mut Rng) -> Option<()> {
 pub async fn retire_host(house: &House, random: &mut Rng) -> Option<()> {
     let host = is_member(house).then_some(FOURTH_HOST)?;
     let _owner = wake_all(house).await?;
+
     house.tell_spot(json!({ "drain": host, "yes": true }));
     owner::out_of_service(house, host, minutes(80));
     house.wait(minutes(15)).await;
-    let remaining = Vec::from_iter(
-        house.world().guests().filter(|guest| guest.host.as_str() == host).map(|guest| guest.vmid),
-    );
+    let remaining: Vec<_> = house
+        .world()
+        .guests()
+        .filter(|guest| guest.host.as_str() == host)
+        .map(|guest| guest.vmid)
+        .collect();
     for guest in remaining {
         house.happen(json!({ "move_guest": { "guest": guest, "to": "host1" } }));
     }
+
     // Until its lines are deleted, the policy says of such a host that it is always on.
     let _missing =
         (!house.home.may_sleep(host)).then(|| house.trouble(Cause::Harmless, Subject::Host(host)));
@@ -90,9 +99,11 @@ pub async fn retire_host(house: &House, random: &mut Rng) -> Option<()> {
     }
     house.until(minutes(20), || !house.is_up(host)).await;
     house.wait(minutes(3)).await;
+
     house.happen(json!({ "cut": host }));
     house.happen(json!({ "delete_node": host }));
     house.wait(minutes(random.u64(2..25))).await;
+
     house.set_window(host, None);
     house.edit_policy(|policy| {
         policy["hosts"].as_object_mut().expect("it is a mapping").remove(host);

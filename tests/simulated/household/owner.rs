@@ -50,6 +50,7 @@ pub async fn wait_for(house: &House, host: Host) -> Option<()> {
     // A host that is about to shut down still looks up.
     house.wait(minutes(1)).await;
     let is_up = house.until(house.home.boot[host] + minutes(5), || house.is_up(host)).await;
+
     let subject = Subject::Host(host);
     let waited = asked..house.now();
     house.diary().uses.push(Use { subject, host, needs: None, waited, cut_off: None });
@@ -69,6 +70,7 @@ pub async fn sit_down(house: &House, host: Host) -> Option<Taken<'_>> {
     if !is_possible {
         return None;
     }
+
     if !house.is_up(host) || !house.is_in_window(host, minutes(45)) {
         lease(house, host, hours(1)).await?;
         house.wait(minutes(5)).await;
@@ -95,10 +97,11 @@ pub fn switch_on(house: &House, host: Host) {
 pub async fn shut_down(house: &House, host: Host, hands: Taken<'_>) {
     let is_there =
         |vmid: &&Vmid| house.world().guest(**vmid).is_some_and(|guest| guest.host.as_str() == host);
-    let stranded = house.home.movers.iter().filter(is_there).map(|guest| Subject::Guest(*guest));
-    let stranded = Vec::from_iter(stranded);
-    let _missed =
-        Vec::from_iter(stranded.iter().map(|guest| house.trouble(Cause::Harmless, *guest)));
+    let stranded: Vec<_> =
+        house.home.movers.iter().filter(is_there).map(|guest| Subject::Guest(*guest)).collect();
+    let _missed: Vec<_> =
+        stranded.iter().map(|guest| house.trouble(Cause::Harmless, *guest)).collect();
+
     house.happen(json!({ "press": host }));
     house.skip_window(host);
     house.excuse(SHUT_DOWN_BY_OWNER, Subject::Host(host), house.next(hours(12) + minutes(15)));
@@ -107,9 +110,11 @@ pub async fn shut_down(house: &House, host: Host, hands: Taken<'_>) {
     for guest in &stranded {
         house.excuse(DOWN_WITH_ITS_HOST, *guest, first..NEVER);
     }
+
     house.wait(minutes(10)).await;
     drop(hands);
     house.until(NEVER, || house.is_up(host)).await;
+
     let mut diary = house.diary();
     diary.pauses[pause].1.end = diary.pauses[pause].1.end.min(house.now());
     for (.., period) in diary.excused.iter_mut().filter(|(.., period)| *period == (first..NEVER)) {
@@ -149,11 +154,13 @@ pub fn needs_stand_in(house: &House, host: Host, length: Duration) {
 pub async fn test_wake(house: &House, host: Host) {
     let length = house.home.boot[host] + minutes(25);
     let ask = house.prepare(json!({ "test-wake": host, "yes": true }));
+
     house.refusal.take();
     ask();
     house.want(host, length);
     out_of_service(house, host, length);
     house.wait(minutes(1)).await;
+
     if let Some(command) =
         house.refusal.take().and_then(|remedy| commands(&remedy).into_iter().next())
     {
@@ -169,6 +176,7 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     let key = warning.key();
     let is_gone = || !house.listed.borrow().contains(&key);
     let is_repaired = || house.home.sleepers.iter().all(|host| !house.is_taken(host));
+
     house.wait(minutes(random.u64(60..600))).await;
     // `spot test-wake` names a guest that cannot leave, and the owner tries again when it is gone.
     let tested = if warning.code == "unproven" { warning.host } else { None };
@@ -179,13 +187,18 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     if is_gone() || warning.code == "backup_wake" {
         return None;
     }
+
     // A whole rule is quoted as an item of a list.
-    let lines = policy_lines(&warning.remedy).into_iter();
-    match lines.map(|line| line.get(0).cloned().unwrap_or(line)).find(Value::is_object) {
+    let line = policy_lines(&warning.remedy)
+        .into_iter()
+        .map(|line| line.get(0).cloned().unwrap_or(line))
+        .find(Value::is_object);
+    match line {
         Some(line) => add_line(house, &warning, line)?,
         None => run(house, commands(&warning.remedy).into_iter().next()?).await?,
     }
     drop(owner);
+
     if !warning.is_about_the_past()
         && !house.until(HELPS_WITHIN, || is_gone() || !is_repaired()).await
     {
@@ -206,9 +219,11 @@ fn add_line(house: &House, warning: &Warning, mut line: Value) -> Option<()> {
             house.edit_policy(|policy| merge(&mut policy["hosts"][host], &line));
         }
         "match" | "otherwise" | "restart" | "local_disks" => {
-            let guest = warning.guest.or_else(|| guest_in(&warning.sentence));
             // The household expects a guest that moves to keep running.
-            let guest = guest.filter(|guest| !house.home.movers.contains(guest))?;
+            let guest = warning
+                .guest
+                .or_else(|| guest_in(&warning.sentence))
+                .filter(|guest| !house.home.movers.contains(guest))?;
             line["match"] = json!({ "vmid": [guest] });
             house.edit_policy(|policy| {
                 let rules = list(&mut policy["guests"]);
@@ -232,8 +247,13 @@ fn guest_in(sentence: &str) -> Option<Vmid> {
 
 /// Runs a command for a host, unless it would undo what the owner has chosen.
 async fn run(house: &House, command: Value) -> Option<()> {
-    let named = command.as_object()?.values().filter_map(Value::as_str);
-    let host = named.filter(|word| house.home.boot.contains_key(word)).map(host_named).next()?;
+    let host = command
+        .as_object()?
+        .values()
+        .filter_map(Value::as_str)
+        .find(|word| house.home.boot.contains_key(word))
+        .map(host_named)?;
+
     if house.is_paused(host) {
         None
     } else if command.get("test-wake").is_some() {

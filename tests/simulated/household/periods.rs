@@ -51,10 +51,11 @@ pub fn without(
 ) -> Vec<Period> {
     let mut left: Vec<Period> = periods.into_iter().filter(|part| !part.is_empty()).collect();
     for hole in holes.into_iter().filter(|hole| !hole.is_empty()) {
-        let parts = left.into_iter().flat_map(|Range { start, end }| {
-            [start..end.min(hole.start), start.max(hole.end)..end]
-        });
-        left = parts.filter(|part| !part.is_empty()).collect();
+        left = left
+            .into_iter()
+            .flat_map(|Range { start, end }| [start..end.min(hole.start), start.max(hole.end)..end])
+            .filter(|part| !part.is_empty())
+            .collect();
     }
     left
 }

@@ -107,6 +107,7 @@ impl Household {
         if let PolicyUpdate::Refused { sentence } = &scenario.policy {
             panic!("the drawn policy is refused: {sentence}");
         }
+
         let run = Rc::new(Run {
             home: self.home.clone(),
             house: OnceCell::new(),
@@ -123,6 +124,7 @@ impl Household {
             left_alone,
             snapshot: OnceCell::new(),
         });
+
         block_on_local(play::play(scenario, &run));
         run.statements.counts().add_to_total();
         run
@@ -187,11 +189,13 @@ impl Run {
             let kind = if notice.over { "over" } else { notice.severity.word() };
             self.log(at, format!("notification: ({kind}) {sentence} → {remedy}"));
         }
+
         for ended in notice.ended.iter().map(key) {
             if let Some(earlier) = diary.warnings.iter_mut().rfind(|sent| sent.key() == ended) {
                 earlier.over = Some(at);
             }
         }
+
         for warning in notice.alerts.into_iter().map(|alert| warning(alert, at)) {
             diary.warnings.push(warning.clone());
             if !warning.is_announcement() {
@@ -204,14 +208,15 @@ impl Run {
     }
 
     /// Notes what has happened in the simulated cluster.
-    fn read_world(&self, stage: &Simulation) {
-        let since_start = |at: Timestamp| at.duration_since(stage.start).unsigned_abs();
-        let mut world = stage.world();
+    fn read_world(&self, simulation: &Simulation) {
+        let since_start = |at: Timestamp| at.duration_since(simulation.start).unsigned_abs();
+        let mut world = simulation.world();
         let mut diary = self.house().diary();
-        diary.look_at(&world, stage.clock.now().monotonic);
+        diary.look_at(&world, simulation.clock.now().monotonic);
         if self.changes.replace(world.changes()) != world.changes() {
             diary.backups.extend(world.completed_backups().map(|(at, _)| since_start(at)));
         }
+
         for event in world.take_log() {
             self.log(since_start(event.at), format!("({}: {})", event.who, event.what));
             if event.what.starts_with("finished the scan of its pool") {
@@ -236,6 +241,7 @@ impl Hooks for Run {
         if let Some(inbox) = &mut *self.inbox.borrow_mut() {
             inbox.restart();
         }
+
         let opened = match (&self.meter, before) {
             (Some(meter), before) => {
                 drop(before);
@@ -255,16 +261,19 @@ impl Hooks for Run {
         Pace::OnChange
     }
 
-    fn reactions(&self, stage: &Simulation) -> Vec<ScenarioEvent> {
+    fn reactions(&self, simulation: &Simulation) -> Vec<ScenarioEvent> {
         if self.house.get().is_none() {
-            self.house.get_or_init(|| Rc::new(House::new(self.home.clone(), stage.world.clone())));
+            self.house
+                .get_or_init(|| Rc::new(House::new(self.home.clone(), simulation.world.clone())));
             self.begin(self.left_alone, chores::move_in);
             self.begin(self.left_alone, hardware::follow_machine_versions);
         }
+
         let house = self.house();
-        let now = stage.clock.now().monotonic;
+        let now = simulation.clock.now().monotonic;
         house.clock.set(now);
-        self.read_world(stage);
+        self.read_world(simulation);
+
         let mut to_come = self.to_come.borrow_mut();
         let due = to_come.partition_point(|(begins, _)| *begins <= now);
         for (_, Episode { kind, seed, .. }) in to_come.drain(..due) {
@@ -275,10 +284,12 @@ impl Hooks for Run {
             });
         }
         house.alarm.set(to_come.front().map_or(NEVER, |(begins, _)| *begins));
+
         let mut context = Context::from_waker(Waker::noop());
         self.running.borrow_mut().retain_mut(|(until, episode)| {
             now < *until && episode.as_mut().poll(&mut context).is_pending()
         });
+
         let done = house.done.take();
         if self.meter.is_none() {
             for (at, event) in done {
@@ -315,12 +326,12 @@ impl Hooks for Run {
         asked.await
     }
 
-    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.statements.on_event(stage, event);
+    fn on_event(&self, simulation: &Simulation, event: &ScenarioEvent) {
+        self.statements.on_event(simulation, event);
     }
 
-    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
-        self.statements.on_reply(stage, by, ask, reply);
+    fn on_reply(&self, simulation: &Simulation, by: &str, command: &Command, reply: &CommandReply) {
+        self.statements.on_reply(simulation, by, command, reply);
         if let CommandReply::Refused { sentence, remedy } = reply {
             self.house().refusal.set(Some(remedy.to_string()));
             self.log(self.house().now(), format!("refused: {sentence} → {remedy}"));
@@ -329,7 +340,7 @@ impl Hooks for Run {
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -337,14 +348,17 @@ impl Hooks for Run {
         if turn.at >= self.left_alone + SETTLES_WITHIN {
             self.snapshot.get_or_init(|| (turn.at, turn.report.published.clone()));
         }
-        self.statements.after_turn(stage, turn, lasts);
+
+        self.statements.after_turn(simulation, turn, lasts);
         for (at, what) in self.statements.take_false() {
             self.house().diary().promises_broken.push((at, format!("false statement: {what}")));
         }
+
         for stored in &turn.report.entries {
             let entry = entry_view(stored);
             self.log(stored.monotonic, format!("{}: {}", entry.who, entry.sentence));
         }
+
         let status = turn.report.status();
         let notices = self.outbox.borrow_mut().contents(status);
         if let Some(inbox) = &mut *self.inbox.borrow_mut() {
@@ -353,11 +367,13 @@ impl Hooks for Run {
         for notice in notices {
             self.receive(notice, turn.at);
         }
+
         let listed = status.problems.iter().map(|problem| {
             let host = problem.host.as_ref().map(|host| host_named(host.as_str()));
             (problem.code.to_string(), host, problem.guest)
         });
         self.house().listed.replace(listed.collect());
+
         if let Some(meter) = &self.meter {
             meter.count_turn(turn);
         }

@@ -15,17 +15,22 @@ use crate::house::story_with;
 
 pub fn write_policy(home: &mut Home) {
     keep_what_the_advice_cannot_write(home);
+
     let past = story_with(&with_habits(home), &[]).home();
     let zone = past.world.zone().clone();
     let setting = Setting { here: past.here, doors: past.doors, ledger: Default::default(), zone };
     let files = [PolicyFile { name: "policy.yaml".into(), text: home.story["policy"].to_string() }];
     let policy = text::read(&files).policy;
+
     let findings = block_on_local(reading::read_simulated(past.world, policy.as_ref(), &|_| ()));
     let advised = spot_advise::Home::new(findings.expect("the cluster answers"), &files, setting)
         .and_then(spot_advise::Home::with_rules_for_tags)
         .expect("the first policy is valid");
-    let advice = WholeAdvice::proposing(&advised, &answers(home, &advised));
-    let proposal = advice.expect("the answers are possible").proposal.expect("it proposes");
+    let proposal = WholeAdvice::proposing(&advised, &answers(home, &advised))
+        .expect("the answers are possible")
+        .proposal
+        .expect("it proposes");
+
     home.story["policy"] = serde_yaml::from_str(&proposal.text).expect("a policy is YAML");
     if home.story["policy"]["policies"].is_null() {
         home.story["policy"]["policies"] = json!([]);
@@ -39,6 +44,7 @@ fn keep_what_the_advice_cannot_write(home: &mut Home) {
     home.windows.values_mut().for_each(|window| window.only_weekdays = false);
     home.apps.iter_mut().for_each(|app| app.measure = Measure::Default);
     home.backup.iter_mut().for_each(|backup| backup.has_policy = true);
+
     let policy = &mut home.story["policy"];
     list(&mut policy["guests"]).retain(|rule| {
         rule["knock"] == true || home.has_rule_for_all && rule["match"]["any"] == true
@@ -73,12 +79,14 @@ fn answers(home: &Home, advised: &spot_advise::Home) -> Answers {
         });
         answers.hours.insert((*host).into(), hours);
     }
+
     for guest in WholeAdvice::judging(advised).guests {
         answers.choices.insert(guest.vmid, choice(home, &guest));
     }
     for app in home.apps.iter().filter(|app| app.access == Access::Window) {
         answers.doors.insert(app.guest, None);
     }
+
     if home.has_nas {
         let users = home.apps.iter().filter(|app| app.needs_nas).map(|app| app.guest);
         answers.users.insert(NAS, users.collect());

@@ -25,6 +25,7 @@ fn kind(finding: &Finding) -> (Count, Option<&str>) {
 impl Case {
     pub fn shrink(&mut self) {
         self.end_early();
+
         let mut size = self.household.episodes.len();
         while size > 0 {
             let mut first = 0;
@@ -42,9 +43,13 @@ impl Case {
 
     /// Plays `smaller`, and goes on with it if the same goes wrong there.
     fn adopt(&mut self, smaller: Household) -> bool {
-        let mut findings = smaller.play(None).findings.into_iter();
-        let same = findings.find(|finding| kind(finding) == kind(&self.finding));
+        let same = smaller
+            .play(None)
+            .findings
+            .into_iter()
+            .find(|finding| kind(finding) == kind(&self.finding));
         let Some(finding) = same else { return false };
+
         *self = Case { household: smaller, finding };
         self.end_early();
         true
@@ -79,6 +84,7 @@ impl Case {
         let around = widened(&period, minutes(5), minutes(5));
         let [from, until] = [around.start, around.end].map(|at| times.shown(at));
         let at = times.shown(period.start.max(period.end.saturating_sub(minutes(1))));
+
         let expected = match (count, subject) {
             (Count::UsesFailed, Subject::Guest(guest)) => json!({ "at": at, "running": [guest] }),
             (Count::UsesFailed, Subject::Host(host)) => json!({ "at": at, "on": [host] }),
@@ -92,13 +98,19 @@ impl Case {
             }
             _ => json!({ "from": from, "until": until, "at_most": { "notices": 0 } }),
         };
-        let events = events.iter().filter(|(at, _)| *at < around.end).map(|(at, event)| {
-            let mut event = event.clone();
-            event["at"] = json!(times.shown(*at));
-            event
-        });
-        (story["events"], story["ends"]) = (events.collect(), json!(until));
+
+        story["events"] = events
+            .iter()
+            .filter(|(at, _)| *at < around.end)
+            .map(|(at, event)| {
+                let mut event = event.clone();
+                event["at"] = json!(times.shown(*at));
+                event
+            })
+            .collect();
+        story["ends"] = json!(until);
         story["expect"] = json!([expected]);
+
         let mut text = format!("# {}: {what}\n", times.shown(period.start));
         let home = ["home", "hosts", "machines", "storages", "guests", "backups", "settings"];
         for key in home.into_iter().chain(["policy", "begins", "events", "ends", "expect"]) {
@@ -124,10 +136,14 @@ fn block(key: &str, value: &Value, indent: &str) -> String {
 
 fn flow(value: &Value) -> String {
     match value {
-        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(flow)).join(", ")),
+        Value::Array(items) => {
+            let items: Vec<_> = items.iter().map(flow).collect();
+            format!("[{}]", items.join(", "))
+        }
         Value::Object(keys) => {
-            let pairs = keys.iter().map(|(key, value)| format!("{key}: {}", flow(value)));
-            format!("{{ {} }}", Vec::from_iter(pairs).join(", "))
+            let pairs: Vec<_> =
+                keys.iter().map(|(key, value)| format!("{key}: {}", flow(value))).collect();
+            format!("{{ {} }}", pairs.join(", "))
         }
         Value::String(word)
             if word.starts_with(char::is_alphabetic) && word.chars().all(char::is_alphanumeric) =>

@@ -84,6 +84,7 @@ pub fn judge(sequence: &Sequence, laws: &[Law]) -> Verdict {
         sequence.ends()
     };
     let played = play(sequence, ends);
+
     let mut verdict = Verdict::default();
     let mut guests = BTreeSet::new();
     let mut counts_as_started = false;
@@ -97,9 +98,11 @@ pub fn judge(sequence: &Sequence, laws: &[Law]) -> Verdict {
             counts_as_started |= step.order.guest == Some(SPARE_GUEST) && is_a_start(step, own);
         }
     }
+
     for demand in &played.demands {
         verdict.judge_demand(demand);
     }
+
     if counts_as_started {
         guests.remove(&SPARE_GUEST);
     }
@@ -129,6 +132,7 @@ impl Verdict {
         for ((_, order), exchange) in step.orders().iter().zip(exchanges) {
             self.judge_reply(order, exchange);
         }
+
         // The undo of a repeated command takes back the earlier one too.
         let is_new =
             !sequence.steps[..place].iter().any(|earlier| step.order.repeats(&earlier.order));
@@ -138,6 +142,7 @@ impl Verdict {
             && before_undo.any(|command| command.after.has_request_elsewhere(step.order.by));
         let can_be_undone =
             is_new && !may_name_wrong_host && !shares_beginning(&step.order, &exchanges[0]);
+
         match (step.sequel, exchanges) {
             (_, [command, ..]) if command.reply.is_none() => {}
             (Sequel::Undo, [command, undo]) if can_be_undone => {
@@ -155,6 +160,7 @@ impl Verdict {
             }
             _ => {}
         }
+
         let command = format!("{} {{ {} }}", clock_time(step.at), step.order.written());
         for breach in &mut self.breaches[known..] {
             breach.what = format!("{command}: {}", breach.what);
@@ -178,6 +184,7 @@ impl Verdict {
             };
             expected.retain(|instruction| !may_stay_ended(instruction));
         }
+
         if undo.reply.is_some() || expected != found {
             self.note(law, difference("after the undo", &expected, &found));
         }
@@ -198,7 +205,9 @@ impl Verdict {
     /// A length counts from the repetition, so ends may be later by the time in between.
     fn judge_repetition(&mut self, once: &Exchange, twice: &Exchange) {
         let delay = twice.after.at.duration_since(once.before.at).unsigned_abs() + TURN_TAKES;
-        let (expected, found) = (expected_after(&once.after, twice), twice.after.now());
+        let expected = expected_after(&once.after, twice);
+        let found = twice.after.now();
+
         let is_same = expected.len() == found.len()
             && found.iter().zip(&expected).all(|(later, earlier)| later.renews(earlier, delay));
         let breach = if is_same { None } else { difference("after twice", &expected, &found) };
@@ -208,12 +217,13 @@ impl Verdict {
     fn judge_reply(&mut self, order: &Order, exchange: &Exchange) {
         let law = Law::NothingEndsInSilence;
         let Some(reply) = &exchange.reply else {
-            let (expected, found) =
-                (expected_after(&exchange.before, exchange), exchange.after.now());
+            let expected = expected_after(&exchange.before, exchange);
+            let found = exchange.after.now();
             let changed = difference("after a refusal", &expected, &found);
             self.breaches.extend(changed.map(|what| Breach { law, what, expectation: None }));
             return;
         };
+
         let preview = exchange.preview.as_deref().unwrap_or_default();
         let breach = ended_by(exchange).into_iter().find_map(|ended| {
             let is_time_off = matches!(ended.kind, Kind::Pause | Kind::BookedOff);
@@ -231,6 +241,7 @@ impl Verdict {
         let law = Law::RequestedGuestRuns;
         self.compared.push(law);
         let Demand { guest, missed_at: Some(missed_at), .. } = demand else { return };
+
         let at = clock_time(STORY_BEGINS + *missed_at);
         self.breaches.push(Breach {
             law,
@@ -252,6 +263,7 @@ impl Verdict {
         else {
             return;
         };
+
         let state = if usual.contains(guest) { "running" } else { "stopped" };
         self.breaches.push(Breach {
             law,
@@ -305,6 +317,7 @@ fn names(sentences: &[String], ended: &Instruction, order: &Order) -> bool {
         Kind::BookedOff => &["booking"],
         Kind::Drain => &["drain"],
     };
+
     // A host has only one drain.
     let needs_author = ended.by != order.by && ended.kind != Kind::Drain;
     let has_kind_and_author = sentences.iter().any(|sentence| {
@@ -324,6 +337,6 @@ fn difference(
 ) -> Option<String> {
     let missing = expected.difference(found).map(|instruction| format!("{instruction} is missing"));
     let extra = found.difference(expected).map(|instruction| format!("{instruction} stands"));
-    let all = Vec::from_iter(missing.chain(extra));
+    let all: Vec<_> = missing.chain(extra).collect();
     (!all.is_empty()).then(|| format!("{when}, {}", all.join(", and ")))
 }

@@ -41,6 +41,7 @@ fn laws_hold(threads: usize) -> Result<(), Failed> {
     let played = seeds::play_each(seeds, threads, |seed| Some((seed, play_seed(seed))), || None);
     let sequences = played.len();
     let verdicts: BTreeMap<u64, Verdict> = played.into_iter().flatten().collect();
+
     let compared = count(verdicts.values().flat_map(|verdict| verdict.compared.iter().copied()));
     let breaches = verdicts.values().flat_map(|verdict| &verdict.breaches);
     let broken = count(breaches.map(|breach| breach.law));
@@ -50,13 +51,15 @@ fn laws_hold(threads: usize) -> Result<(), Failed> {
     for law in LAWS {
         write_first_breach(law, &verdicts);
     }
+
     let is_hardly_checked = |law: &Law| compared[law] < law.fewest_comparisons(sequences);
     if verdicts.len() < sequences {
         Err("a sequence panicked".into())
     } else if broken.values().any(|times| *times > 0) {
         Err("a law was broken".into())
     } else if let Some(law) = LAWS.into_iter().find(is_hardly_checked) {
-        let (found, fewest) = (compared[&law], law.fewest_comparisons(sequences));
+        let found = compared[&law];
+        let fewest = law.fewest_comparisons(sequences);
         Err(format!("law {} had only {found} comparisons, and needs {fewest}", law as u8).into())
     } else {
         Ok(())
@@ -96,6 +99,7 @@ fn write_first_breach(law: Law, verdicts: &BTreeMap<u64, Verdict>) {
     });
     let Some((seed, breach)) = first else { return };
     let case = Case { sequence: Sequence::draw(seed), breach }.shrink();
+
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("laws");
     let path = folder.join(format!("{seed}-law-{}.yaml", law as u8));
     fs::create_dir_all(&folder)

@@ -42,6 +42,7 @@ pub fn play(sequence: &Sequence, ends: Duration) -> Played {
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
     let mut scenario = story.home();
+
     let mut log = Log::default();
     for (_, event) in &mut scenario.events {
         let command = event.clone();
@@ -50,20 +51,22 @@ pub fn play(sequence: &Sequence, ends: Duration) -> Played {
             log.to_come.push_back(command);
         }
     }
-    let orders = sequence.steps.iter().flat_map(|step| step.orders());
-    let mut hosts = Vec::from_iter(orders.map(|(_, order)| order.host));
+
+    let mut hosts: Vec<_> =
+        sequence.steps.iter().flat_map(|step| step.orders()).map(|(_, order)| order.host).collect();
     // The story may end with an undrain.
     hosts.push(sequence.home.hosts()[0]);
     let person = Rc::new(Person { hosts, log: RefCell::new(log) });
-    let stage = block_on_local(play::play(scenario, &person));
-    let world = stage.world();
-    let running = world.guests().filter(|guest| guest.run == GuestRunState::Running);
+    let simulation = block_on_local(play::play(scenario, &person));
+
+    let world = simulation.world();
+    let running = world
+        .guests()
+        .filter(|guest| guest.run == GuestRunState::Running)
+        .map(|guest| guest.vmid)
+        .collect();
     let log = person.log.take();
-    Played {
-        exchanges: log.exchanges,
-        demands: log.watcher.demands(),
-        running: running.map(|guest| guest.vmid).collect(),
-    }
+    Played { exchanges: log.exchanges, demands: log.watcher.demands(), running }
 }
 
 /// Looks at the preview of each command, as the command line does, and gives it in the next turn.
@@ -112,22 +115,28 @@ impl Hooks for Person {
         Pace::OnChange
     }
 
-    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
-        Vec::from_iter(self.log.borrow_mut().due.take())
+    fn reactions(&self, _simulation: &Simulation) -> Vec<ScenarioEvent> {
+        self.log.borrow_mut().due.take().into_iter().collect()
     }
 
     fn next_reaction(&self) -> Duration {
         if self.log.borrow().due.is_some() { Duration::ZERO } else { Duration::MAX }
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, ask: &Command, said: &CommandReply) {
-        let earlier = self.log.borrow_mut().answered.replace((ask.clone(), said.clone()));
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        command: &Command,
+        reply: &CommandReply,
+    ) {
+        let earlier = self.log.borrow_mut().answered.replace((command.clone(), reply.clone()));
         assert!(earlier.is_none(), "each command has a turn of its own");
     }
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -138,7 +147,7 @@ impl Hooks for Person {
             log.note_answer(&command, reply, standing);
         }
         if let Some(last) = log.exchanges.last() {
-            log.watcher.look(&last.after, status, &stage.world(), turn.at);
+            log.watcher.look(&last.after, status, &simulation.world(), turn.at);
         }
         lasts
     }

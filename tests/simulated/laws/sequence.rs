@@ -106,6 +106,7 @@ impl Order {
 
     fn draw(rng: &mut Rng, home: Home, at: Duration) -> Order {
         use Verb::{Down, Drain, Release, Undo, Undrain, Up};
+
         let has_two_hosts = home == Home::TwoHosts;
         let mut verbs = vec![Up, Up, Up, Up, Up, Up, Down, Down, Down, Undo, Release, Drain];
         if has_two_hosts {
@@ -115,6 +116,7 @@ impl Order {
             Order::plain(choose(rng, &verbs), choose(rng, &PEOPLE), choose(rng, home.hosts()));
         let verb = plain.verb;
         let mut order = Order { yes: rng.bool(), ..plain };
+
         let percent_for_guests = match verb {
             Up if has_two_hosts => 75,
             Up => 50,
@@ -127,6 +129,7 @@ impl Order {
         if order.stops_guest() {
             return order;
         }
+
         // Whole hours, so that two bookings sometimes begin together.
         if rng.u8(..100) < if has_two_hosts { 40 } else { 20 } {
             order.from = Some(Duration::from_hours(at.as_secs() / 3600 + rng.u64(2..=3)));
@@ -172,6 +175,7 @@ impl Order {
 impl Step {
     fn draw(rng: &mut Rng, home: Home, at: Duration) -> Step {
         let order = Order::draw(rng, home, at);
+
         let mut sequels = vec![Sequel::Nothing; 3];
         // A request must stand for a while if its guest is to move meanwhile.
         if home == Home::TwoHosts {
@@ -186,6 +190,7 @@ impl Step {
             sequels.push(Sequel::UndoTwice);
         }
         let sequel = choose(rng, &sequels);
+
         let confirms_sequel = rng.bool() && sequel != Sequel::UndoTwice;
         let migrates = home == Home::TwoHosts && rng.u8(..4) == 0;
         let migrates_to = migrates.then(|| choose(rng, home.hosts()));
@@ -198,6 +203,7 @@ impl Step {
         let yes = self.confirms_sequel;
         let undo = Order { from, yes, ..Order::plain(Verb::Undo, by, host) };
         let next = self.at + if self.restarts { MOMENT * 3 } else { MOMENT };
+
         let sequel = match self.sequel {
             Sequel::Nothing => vec![],
             Sequel::Undo => vec![(next, undo)],
@@ -297,6 +303,7 @@ impl Sequence {
         } else {
             FIRST_COMMAND_AT_MINUTE
         };
+
         let mut at = Duration::from_mins(choose(rng, &first));
         let mut steps = Vec::new();
         for _ in 0..rng.usize(3..=7) {
@@ -309,8 +316,8 @@ impl Sequence {
 
     /// The same without the commands for guests.
     pub fn without_requests(&self) -> Sequence {
-        let steps = self.steps.iter().filter(|step| step.order.guest.is_none());
-        Sequence { home: self.home, steps: steps.copied().collect() }
+        let steps = self.steps.iter().filter(|step| step.order.guest.is_none()).copied().collect();
+        Sequence { home: self.home, steps }
     }
 
     /// When the last command has been answered.
@@ -324,10 +331,12 @@ impl Sequence {
 
     /// When all instructions have ended, except drains.
     pub fn expired_at(&self) -> Duration {
-        let ends = self.steps.iter().map(|Step { at, order, .. }| {
-            order.from.unwrap_or(*at) + order.length.unwrap_or(DEFAULT_LEASE)
-        });
-        ends.fold(self.ends(), Duration::max)
+        self.steps
+            .iter()
+            .map(|Step { at, order, .. }| {
+                order.from.unwrap_or(*at) + order.length.unwrap_or(DEFAULT_LEASE)
+            })
+            .fold(self.ends(), Duration::max)
     }
 
     /// Half an hour into the first window that follows a sleep after all instructions have ended.
@@ -348,8 +357,7 @@ impl Sequence {
     pub fn story(&self, ends: Duration, expect: &str) -> String {
         let mut events = Vec::new();
         for step in &self.steps {
-            let orders = step.orders().into_iter();
-            events.extend(orders.map(|(at, order)| (at, order.written())));
+            events.extend(step.orders().into_iter().map(|(at, order)| (at, order.written())));
             if step.restarts {
                 let restart = format!("service_down: {}s", RESTART_TAKES.as_secs());
                 events.push((step.at + MOMENT, restart));
@@ -359,6 +367,7 @@ impl Sequence {
                 events.push((step.ends() - MOMENT, migration));
             }
         }
+
         // Only a drain has no end of its own. It may stay if the guest has another host.
         if let [host] = self.home.hosts()
             && self.drains()
@@ -367,6 +376,7 @@ impl Sequence {
             events.push((self.ends(), Order::plain(Verb::Undrain, PEOPLE[0], host).written()));
         }
         events.sort();
+
         let mut text = self.home.written();
         text += &format!("begins: {}\n", clock_time(STORY_BEGINS));
         text += if events.is_empty() { "events: []\n" } else { "events:\n" };

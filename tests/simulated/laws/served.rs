@@ -38,14 +38,23 @@ impl Watcher {
     /// last command, so a request that `spot` has dropped since then still counts.
     pub fn look(&mut self, standing: &Standing, status: &Status, world: &World, at: Duration) {
         let now = status.at;
-        let begun = standing.as_of(now).into_iter().filter(|request| request.from.is_none());
-        let mut requested = BTreeSet::from_iter(begun.filter_map(|request| request.guest));
+        let mut requested: BTreeSet<_> = standing
+            .as_of(now)
+            .into_iter()
+            .filter(|request| request.from.is_none())
+            .filter_map(|request| request.guest)
+            .collect();
         let simulated = |vmid| world.guest(vmid).expect("no guest is deleted");
         // A drain takes priority over a request.
         requested.retain(|vmid| !is_drained(status, &simulated(*vmid).host));
-        let ended = self.open.extract_if(.., |vmid, _| !requested.contains(vmid));
-        let long_enough = |demand: &Demand| demand.since + RUNS_WITHIN <= now;
-        self.closed.extend(ended.map(|(_, demand)| demand).filter(long_enough));
+
+        let ended = self
+            .open
+            .extract_if(.., |vmid, _| !requested.contains(vmid))
+            .map(|(_, demand)| demand)
+            .filter(|demand| demand.since + RUNS_WITHIN <= now);
+        self.closed.extend(ended);
+
         for vmid in requested {
             let demand = self.open.entry(vmid).or_insert(Demand {
                 guest: vmid,
@@ -60,6 +69,7 @@ impl Watcher {
                 demand.is_warned = false;
                 continue;
             }
+
             demand.is_warned |= warns(status, vmid);
             if *demand.down_since.get_or_insert(now) + RUNS_WITHIN <= now && !demand.is_warned {
                 demand.missed_at.get_or_insert(at);
@@ -81,15 +91,19 @@ fn is_drained(status: &Status, name: &HostName) -> bool {
 /// Whether the owner gets a warning about this guest, or that somebody has ended a lease which is
 /// still counted here.
 fn warns(status: &Status, guest: Vmid) -> bool {
-    let mut raised = status.problems.iter().filter(|problem| problem.raised.is_some());
-    let mut leases = status.hosts.iter().flat_map(|host| &host.leases);
-    let is_dropped = !leases.any(|lease| lease.guest == Some(guest));
+    let has_problem = status
+        .problems
+        .iter()
+        .filter(|problem| problem.raised.is_some())
+        .any(|problem| problem.needs_attention() && problem.guest == Some(guest));
+    let is_dropped =
+        !status.hosts.iter().flat_map(|host| &host.leases).any(|lease| lease.guest == Some(guest));
     let reports_ended_lease = || {
         alerts::events(status, status.at).iter().any(|alert| {
             alert.severity >= Severity::Warning
                 && matches!(alert.key.topic, AlertTopic::LeaseEnded { .. })
         })
     };
-    raised.any(|problem| problem.needs_attention() && problem.guest == Some(guest))
-        || (is_dropped && reports_ended_lease())
+
+    has_problem || (is_dropped && reports_ended_lease())
 }

@@ -21,8 +21,8 @@ impl Case {
     fn smaller(&self) -> Option<Case> {
         let law = self.breach.law;
         simpler_sequences(&self.sequence).into_iter().find_map(|sequence| {
-            let mut breaches = judge(&sequence, &[law]).breaches.into_iter();
-            let breach = breaches.find(|breach| breach.law == law)?;
+            let breach =
+                judge(&sequence, &[law]).breaches.into_iter().find(|breach| breach.law == law)?;
             Some(Case { sequence, breach })
         })
     }
@@ -37,6 +37,7 @@ impl Case {
                 self.sequence.ends()
             }
         };
+
         let story = self.sequence.story(ends, expectation.as_deref().unwrap_or_default());
         format!("# Law {} is broken. {what}\n{story}", *law as u8)
     }
@@ -48,8 +49,11 @@ fn simpler_sequences(sequence: &Sequence) -> Vec<Sequence> {
     for place in (0..sequence.steps.len()).rev() {
         let mut shorter = sequence.clone();
         shorter.steps.remove(place);
-        simpler.extend((!shorter.steps.is_empty()).then_some(shorter));
+        if !shorter.steps.is_empty() {
+            simpler.push(shorter);
+        }
     }
+
     for (place, step) in sequence.steps.iter().enumerate() {
         let plainer_steps = [
             Step { sequel: Sequel::Nothing, ..*step },

@@ -53,12 +53,12 @@ impl Standing {
     pub fn read(status: &Status, name: &str) -> Standing {
         let document = json!(status);
         let host = items(&document["hosts"]).find(|host| host["name"] == name).expect("the host");
-        let is_its = |item: &&Value| item["host"] == name;
         let leases = items(&document["hosts"]).flat_map(|holder| {
             items(&holder["leases"]).map(move |lease| (&holder["name"], lease, Kind::Pause))
         });
         let bookings = items(&document["bookings"])
             .map(|booking| (&booking["host"], booking, Kind::BookedOff));
+
         let mut instructions = BTreeSet::new();
         let mut elsewhere = BTreeSet::new();
         for (holder, published, off) in leases.chain(bookings) {
@@ -70,13 +70,16 @@ impl Standing {
                 instructions.insert(instruction);
             }
         }
+
         if host["emptying"] == true {
-            let mut commands = items(&document["commands"]).filter(is_its);
-            let drain = commands.find(|command| command["want"] == "drain").expect("its drain");
+            let drain = items(&document["commands"])
+                .find(|command| command["host"] == name && command["want"] == "drain")
+                .expect("its drain");
             let by = drain["by"].as_str().expect("its author").to_owned();
             let kind = Kind::Drain;
             instructions.insert(Instruction { kind, by, guest: None, from: None, until: None });
         }
+
         Standing { at: status.at, host_is_on: host["state"] == "awake", instructions, elsewhere }
     }
 
@@ -87,15 +90,14 @@ impl Standing {
 
     /// These instructions at a later time: some have begun, and some have run out.
     pub fn as_of(&self, now: Timestamp) -> BTreeSet<Instruction> {
-        let lasting = self
-            .instructions
+        self.instructions
             .iter()
-            .filter(|instruction| instruction.until.is_none_or(|end| now < end));
-        let later = lasting.map(|instruction| Instruction {
-            from: instruction.from.filter(|from| now < *from),
-            ..instruction.clone()
-        });
-        later.collect()
+            .filter(|instruction| instruction.until.is_none_or(|end| now < end))
+            .map(|instruction| Instruction {
+                from: instruction.from.filter(|from| now < *from),
+                ..instruction.clone()
+            })
+            .collect()
     }
 
     pub fn now(&self) -> BTreeSet<Instruction> {

@@ -62,6 +62,7 @@ pub fn trials() -> Vec<Trial> {
                     "    - {{ name: day, hosts: [host3], run: [{{ from: '{hour}:55', for: 14h }}] }}\n"
                 );
             }
+
             // For the commands, host3 is off beforehand, and nothing keeps it off.
             let before = if off.ends_with("shutdown") { "up" } else { "down" };
             let after = if place < beaten_by { "on" } else { "off" };
@@ -72,6 +73,7 @@ pub fn trials() -> Vec<Trial> {
                  ends: Mon 20:08\n\
                  expect: [{{ at: 'Mon 19:59', off: [host3] }}, {{ at: 'Mon 20:07', {after}: [host3] }}]\n"
             );
+
             trials.push(Trial::test(format!("order/{on}-against-{off}"), move || play(text)));
         }
     }
@@ -82,6 +84,7 @@ fn play(text: String) -> Result<(), Failed> {
     let file = PolicyFile { name: "order.yaml".into(), text };
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.ok_or_else(|| render(&reading.faults, &[file]))?;
+
     let failed = files::failed(&judge(&story, &block_on_local(record(&story))));
     if failed.is_empty() { Ok(()) } else { Err(failed.join("\n").into()) }
 }

@@ -56,10 +56,11 @@ impl Case {
 }
 
 pub fn trials() -> Vec<Trial> {
-    let trial =
-        |case: Case| Trial::test(format!("planted/{}", case.name), move || is_caught(&case));
-    let cases = [commands(), wakes(), power_offs(), next_tries(), monitors()];
-    let mut trials = Vec::from_iter(cases.into_iter().flatten().map(trial));
+    let mut trials: Vec<_> = [commands(), wakes(), power_offs(), next_tries(), monitors()]
+        .into_iter()
+        .flatten()
+        .map(|case| Trial::test(format!("planted/{}", case.name), move || is_caught(&case)))
+        .collect();
     trials.push(Trial::test("planted/nothing", true_statements_are_counted));
     trials.push(Trial::test("planted/replies", false_replies_are_caught));
     trials
@@ -135,6 +136,7 @@ fn monitors() -> Vec<Case> {
         published.status.problems.clear();
         published.status.holds.clear();
     });
+
     vec![
         false_alarm,
         Case { events: "{ at: 'Mon 17:05', cut: host2 }", ..lost_host },
@@ -217,27 +219,27 @@ impl Hooks for Planter {
         self.statements.on_request(request, asked).await
     }
 
-    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.statements.on_event(stage, event);
+    fn on_event(&self, simulation: &Simulation, event: &ScenarioEvent) {
+        self.statements.on_event(simulation, event);
     }
 
-    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, simulation: &Simulation, by: &str, command: &Command, reply: &CommandReply) {
         let mut reply = reply.clone();
         if let CommandReply::Accepted { sentences, .. } = &mut reply {
             sentences.extend(self.planted_reply.map(Into::into));
         }
-        self.statements.on_reply(stage, by, ask, &reply);
+        self.statements.on_reply(simulation, by, command, &reply);
     }
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
         let mut report = TurnReport::clone(turn.report);
-        (self.plant)(Arc::make_mut(&mut report.published), stage.start);
-        self.statements.after_turn(stage, &CompletedTurn { report: &report, ..*turn }, lasts)
+        (self.plant)(Arc::make_mut(&mut report.published), simulation.start);
+        self.statements.after_turn(simulation, &CompletedTurn { report: &report, ..*turn }, lasts)
     }
 }
 
@@ -251,6 +253,7 @@ fn play_with(events: &str, planter: Planter) -> Result<Rc<Planter>, Failed> {
     let reading = Story::read(&file, &no_bundles);
     let story = if reading.faults.is_empty() { reading.story } else { None };
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
+
     let planter = Rc::new(planter);
     block_on_local(play::play(story.home(), &planter));
     Ok(planter)
@@ -276,6 +279,7 @@ fn false_replies_are_caught() -> Result<(), Failed> {
         let statements = Statements::default();
         let planter = Planter { plant: |_, _| (), planted_reply: Some(sentence), statements };
         let played = play_with("{ at: 'Mon 17:05', up: host2, for: 10m }", planter)?;
+
         let found = played.statements.take_false();
         assert_eq!(found.len(), usize::from(is_false), "{sentence}: {found:?}");
     }

@@ -69,16 +69,21 @@ const CASES: &[Case] = &[
 ];
 
 pub fn trials() -> Vec<Trial> {
-    let trial =
-        |case: &'static Case| Trial::test(format!("sentences/{}", case.story), move || check(case));
-    CASES.iter().map(trial).collect()
+    CASES
+        .iter()
+        .map(|case| Trial::test(format!("sentences/{}", case.story), move || check(case)))
+        .collect()
 }
 
 fn check(case: &Case) -> Result<(), Failed> {
-    let file = files::all().into_iter().find(|file| file.name == case.story);
-    let story = file.ok_or("there is no such story")?.read()?;
+    let story = files::all()
+        .into_iter()
+        .find(|file| file.name == case.story)
+        .ok_or("there is no such story")?
+        .read()?;
     let recording = block_on_local(record(&story));
-    let log = Vec::from_iter(recording.lines.iter().map(|line| line.what.as_str())).join("\n");
+    let log = recording.lines.iter().map(|line| line.what.as_str()).collect::<Vec<_>>().join("\n");
+
     if let Some(missing) = case.says.iter().find(|words| !log.contains(**words)) {
         return Err(format!("the log lacks `{missing}`:\n{log}").into());
     }

@@ -11,6 +11,7 @@ pub fn shortest<Row: Clone>(rows: &[Row], mut fails: impl FnMut(&[Row]) -> bool)
     let mut kept = rows.to_vec();
     let mut piece = kept.len().div_ceil(2).max(1);
     let mut plays = 0;
+
     loop {
         let mut spared = false;
         let mut from = 0;
@@ -25,6 +26,7 @@ pub fn shortest<Row: Clone>(rows: &[Row], mut fails: impl FnMut(&[Row]) -> bool)
                 from = to;
             }
         }
+
         if piece == 1 && !spared || plays >= PLAYS_AT_MOST {
             return kept;
         }

@@ -38,6 +38,7 @@ fn main() {
     let from = setting("SPOT_STORM_FROM").unwrap_or(1);
     let seeds = sample::size("SPOT_STORM_SEEDS", 4, SEEDS);
     let figures = Arc::new(Mutex::new(Figures::default()));
+
     let trial = |seed: u64| {
         let figures = figures.clone();
         Trial::test(format!("seed {seed} over {}", storm::shape(seed)), move || {
@@ -45,17 +46,20 @@ fn main() {
         })
     };
     let listed = sample::size("SPOT_STORM_SEEDS", SEEDS, SEEDS);
-    let mark = |seed: u64| trial(seed).with_ignored_flag(seed >= from + seeds);
-    let mut trials: Vec<Trial> = (from..from + listed).map(mark).collect();
+    let mut trials: Vec<Trial> = (from..from + listed)
+        .map(|seed| trial(seed).with_ignored_flag(seed >= from + seeds))
+        .collect();
     trials.push(Trial::test("a script is cut to the rows that matter", || {
         is_cut_to_the_rows_that_matter();
         Ok(())
     }));
     trials.push(Trial::test("every kind of fault is drawn", every_kind_of_fault_is_drawn));
     trials.push(Trial::test("every two features meet", every_two_features_meet));
+
     #[expect(clippy::disallowed_methods, reason = "it measures how fast the storms really pass")]
     let began = Instant::now();
     let conclusion = libtest_mimic::run(&arguments, trials);
+
     let figures = figures.lock().expect("counting does not panic");
     let Figures { seeds, turns, broken, bad_luck, unsettled } = &*figures;
     if *seeds > 0 {
@@ -169,9 +173,8 @@ const KINDS: [&str; 56] = [
 ];
 
 fn every_kind_of_fault_is_drawn() -> Result<(), Failed> {
-    let drawn = (1..=SEEDS).map(storm::drawn);
     let kinds: BTreeSet<String> =
-        drawn.flat_map(|drawn| drawn.rows.iter().map(Row::kind).collect::<Vec<_>>()).collect();
+        (1..=SEEDS).flat_map(|seed| storm::drawn(seed).rows).map(|row| row.kind()).collect();
     let missing: Vec<&str> = KINDS.into_iter().filter(|kind| !kinds.contains(*kind)).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("never drawn: {missing:?}").into()) }
 }
@@ -214,6 +217,7 @@ fn failing(played: &Played) -> Option<(Failing, String)> {
     if let Err(fault) = played.settled() {
         return Some((Failing::Unrest, fault));
     }
+
     let undone = played.left_undone();
     let open = played.never_ended();
     match (undone.is_empty(), open.is_empty()) {
@@ -226,6 +230,7 @@ fn failing(played: &Played) -> Option<(Failing, String)> {
 fn survives(seed: u64, figures: &Mutex<Figures>) -> Result<(), Failed> {
     let drawn = storm::drawn(seed);
     let Passed { played, failing } = pass(&drawn, &drawn.rows);
+
     {
         let mut figures = figures.lock().expect("counting does not panic");
         figures.seeds += 1;
@@ -239,9 +244,11 @@ fn survives(seed: u64, figures: &Mutex<Figures>) -> Result<(), Failed> {
         let settled = matches!(failing, None | Some((Failing::Broken(_), _)));
         figures.unsettled += usize::from(!settled);
     }
+
     let Some((how, sentence)) = failing else { return Ok(()) };
     let same = |rows: &[Row]| pass(&drawn, rows).failing.is_some_and(|(again, _)| again == how);
     let rows = cut::shortest(&drawn.rows, same);
+
     let shown = pass(&drawn, &rows);
     let log = shown.played.map(|played| played.log()).unwrap_or_default();
     let script: String = rows.iter().map(|row| format!("{row}\n")).collect();

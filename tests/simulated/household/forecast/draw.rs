@@ -42,8 +42,9 @@ pub fn household(seed: u64) -> (Household, Duration) {
     let random = &mut Rng::with_seed(seed);
     let mut home = home(&mut random.fork());
     let left_alone = minutes(random.u64(5 * 60..24 * 60));
-    let kinds = KINDS.iter().flat_map(|kind| (0..kind.times_a_year).map(move |_| kind));
-    let kinds = Vec::from_iter(kinds);
+
+    let kinds: Vec<_> =
+        KINDS.iter().flat_map(|kind| (0..kind.times_a_year).map(move |_| kind)).collect();
     let mut episodes = Vec::new();
     for _ in 0..random.u32(..5) {
         let time = left_alone - minutes(random.u64(10..MINUTES_OF_LIFE));
@@ -51,6 +52,7 @@ pub fn household(seed: u64) -> (Household, Duration) {
     }
     episodes.extend(stated_times::add(&mut home, left_alone, seed));
     episodes.sort_by_key(Episode::begins);
+
     (Household { home: Rc::new(home), episodes, days: 1 }, left_alone)
 }
 
@@ -58,6 +60,7 @@ pub fn household(seed: u64) -> (Household, Duration) {
 fn home(random: &mut Rng) -> Home {
     let shapes = [Shape::Stock, Shape::Stock, Shape::Reference, Shape::Pair, Shape::Single];
     let mut home = Home::of_shape(pick(random, &shapes), random);
+
     let has_equal_watts = chance(random, 40);
     for host in home.sleepers.clone() {
         if has_equal_watts {
@@ -65,6 +68,7 @@ fn home(random: &mut Rng) -> Home {
         }
         add_odd_hours(&mut home, host, random);
     }
+
     if home.shape != Shape::Single && chance(random, 35) {
         add_guest_without_rule(&mut home, random);
     }
