@@ -84,6 +84,7 @@ fn main() {
     let homes = seeds(true, setting("SPOT_ADVICE_REGULAR", REGULAR_HOMES))
         .chain(seeds(false, setting("SPOT_ADVICE_IRREGULAR", IRREGULAR_HOMES)));
     let outcomes = on_all_cores(homes, |seed| block_on_local(lived(seed)));
+
     let weeks = setting("SPOT_ADVICE_WEEKS", WEEKS_OF_A_HOUSE) as u32;
     let houses = on_all_cores(first..first + setting("SPOT_ADVICE_HOUSES", HOUSES), |seed| {
         let outcome = block_on_local(House::of(seed).lived(weeks));
@@ -96,8 +97,10 @@ fn main() {
         );
         outcome
     });
+
     let of = |is: fn(&Outcome) -> bool| {
-        summary(&Vec::from_iter(outcomes.iter().filter(|outcome| is(outcome))))
+        let selected: Vec<_> = outcomes.iter().filter(|outcome| is(outcome)).collect();
+        summary(&selected)
     };
     let line = json!({
         "regular": of(|outcome| outcome.regular),
@@ -117,16 +120,19 @@ fn on_all_cores<T: Send>(
     seeds: impl Iterator<Item = u64>,
     outcome: impl Fn(u64) -> T + Sync,
 ) -> Vec<T> {
-    let seeds = Vec::from_iter(seeds);
+    let seeds: Vec<_> = seeds.collect();
     let next = AtomicUsize::new(0);
     let work = || {
-        let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        Vec::from_iter(taken.map_while(|at| seeds.get(at).copied()).map(&outcome))
+        std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed))
+            .map_while(|at| seeds.get(at).copied())
+            .map(&outcome)
+            .collect::<Vec<_>>()
     };
+
     std::thread::scope(|scope| {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let all = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
-        all.into_iter().flat_map(|thread| thread.join().expect("no home panics")).collect()
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+        workers.into_iter().flat_map(|thread| thread.join().expect("no home panics")).collect()
     })
 }
 
@@ -168,18 +174,21 @@ async fn read_home(world: World, here: Here) -> Home {
 async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
     let home = read_home(drawn.world(now()), here(drawn)).await;
     let unanswered = WholeAdvice::judging(&home);
+
     let mut answers = Answers::default();
     let stuck = unanswered.guests.iter().filter(|guest| guest.why.is_some());
     for guest in stuck.filter(|guest| guest.possible.contains(&ChoiceKind::Stop)) {
         answers.choices.insert(guest.vmid, ChoiceKind::Stop);
-        let mut hosts = unanswered.needs.iter();
-        if !drawn.regular && hosts.any(|host| host.worth_a_door.contains(&guest.vmid)) {
+        if !drawn.regular
+            && unanswered.needs.iter().any(|host| host.worth_a_door.contains(&guest.vmid))
+        {
             let address = Some(Ipv4Addr::new(192, 168, 1, guest.vmid.0 as u8));
             answers
                 .doors
                 .insert(guest.vmid, Some(DoorAnswer { address, ports: vec!["445".into()] }));
         }
     }
+
     let advice = WholeAdvice::proposing(&home, &answers).expect("a proposal");
     let (trial, _) = Trial::of(&home, &advice).expect("a copy");
     (advice, trial.play(|_| {}).await)
@@ -203,20 +212,21 @@ async fn live(
     policy.quorum.qnetd = Some(Qnetd::Outside);
     let world = drawn.world(now() - WARM_UP);
     let here = here(drawn);
+
     let mut doors = BTreeMap::new();
     let mut events = Vec::new();
     for proposal in proposed {
         let mut door = proposal.door();
         door.ignored.clients.push(MONITOR.into());
         for used in world.uses_of(proposal.guest, now(), now() + WEEK) {
-            let tries =
-                std::iter::successors(Some(used.start.max(now())), |at| Some(*at + TRIES_AGAIN));
-            let times =
-                tries.take_while(|at| *at < used.end).map(|at| at.duration_since(world.now()));
-            events.extend(
-                times.map(|at| (at.unsigned_abs(), ScenarioEvent::Visit(proposal.name.clone()))),
-            );
+            let visits =
+                std::iter::successors(Some(used.start.max(now())), |at| Some(*at + TRIES_AGAIN))
+                    .take_while(|at| *at < used.end)
+                    .map(|at| at.duration_since(world.now()).unsigned_abs())
+                    .map(|after| (after, ScenarioEvent::Visit(proposal.name.clone())));
+            events.extend(visits);
         }
+
         if callers != Callers::Users {
             for client in [MONITOR, MOUNTING_CLIENT] {
                 events.push((
@@ -227,6 +237,7 @@ async fn live(
         }
         doors.insert(proposal.name.clone(), door);
     }
+
     Trial { world, policy, here, doors, events }.play(|_| {}).await
 }
 
@@ -236,11 +247,13 @@ fn waits(drawn: &DrawnHome, doors: &[ProposedDoor], week: &PlayedWeek) -> Vec<Du
     let mut waits = Vec::new();
     for door in doors {
         for used in world.uses_of(door.guest, now(), now() + WEEK) {
-            let missed = week
+            let wait = week
                 .missed
                 .iter()
-                .filter(|gap| gap.guest == door.guest && used.contains(&gap.from));
-            waits.push(missed.map(|gap| gap.until.duration_since(gap.from).unsigned_abs()).sum());
+                .filter(|gap| gap.guest == door.guest && used.contains(&gap.from))
+                .map(|gap| gap.until.duration_since(gap.from).unsigned_abs())
+                .sum();
+            waits.push(wait);
         }
     }
     waits
@@ -250,23 +263,23 @@ async fn lived(seed: u64) -> Outcome {
     let drawn = DrawnHome::of(seed);
     let (WholeAdvice { policy, doors, .. }, forecast) = advised(&drawn).await;
     let week = live(&drawn, policy.clone(), &doors, Callers::Users).await;
+
     let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
     let saved = |week: &PlayedWeek| {
         week.hosts.iter().map(|host| host.hours_off * drawn.watts(&host.name)).sum()
     };
-    let best_hours_off = match drawn.regular {
-        true => {
-            hours_off(&live(&drawn, must_read(&drawn.true_policy()), &[], Callers::Users).await)
-        }
-        false => 0.0,
+    let best_hours_off = if drawn.regular {
+        hours_off(&live(&drawn, must_read(&drawn.true_policy()), &[], Callers::Users).await)
+    } else {
+        0.0
     };
-    let hours_off_lost = match doors.is_empty() {
-        true => 0.0,
-        false => {
-            hours_off(&week)
-                - hours_off(&live(&drawn, policy, &doors, Callers::UsersMonitorAndMount).await)
-        }
+    let hours_off_lost = if doors.is_empty() {
+        0.0
+    } else {
+        hours_off(&week)
+            - hours_off(&live(&drawn, policy, &doors, Callers::UsersMonitorAndMount).await)
     };
+
     let missed =
         week.missed.iter().map(|gap| gap.until.duration_since(gap.from).as_secs_f64() / 3600.0);
     let outcome = Outcome {
@@ -281,6 +294,7 @@ async fn lived(seed: u64) -> Outcome {
         waits: waits(&drawn, &doors, &week),
         hours_off_lost,
     };
+
     let Outcome { forecast, saved, hours_off, hours_in_use, hours_missed, .. } = outcome;
     eprintln!(
         "home {seed} ({drawn}): off {hours_off:.0} h of {best_hours_off:.0}, saved {saved:.0} Wh of \
@@ -298,6 +312,7 @@ fn summary(all: &[&Outcome]) -> Value {
     let percent = |part: f64, whole: f64| (whole > 0.0).then(|| rounded(part * 100.0 / whole));
     let in_use = sum(|outcome| outcome.hours_in_use);
     let best = sum(|outcome| outcome.best_hours_off);
+
     json!({
         "homes": all.len(),
         "homes_that_save": count(|outcome| outcome.saved > 0.0),
@@ -310,10 +325,11 @@ fn summary(all: &[&Outcome]) -> Value {
 }
 
 fn summary_of_doors(all: &[Outcome]) -> Value {
-    let mut waits = Vec::from_iter(all.iter().flat_map(|home| &home.waits));
+    let mut waits: Vec<_> = all.iter().flat_map(|home| &home.waits).collect();
     let uses = waits.len();
     waits.retain(|wait| !wait.is_zero());
     waits.sort();
+
     json!({
         "uses": uses,
         "uses_that_waited": waits.len(),

@@ -40,6 +40,7 @@ struct Instance {
 fn main() {
     let asked = std::env::args().skip(1).find_map(|argument| argument.parse().ok());
     let instances: u64 = asked.unwrap_or(INSTANCES);
+
     let mut over_bound = vec![];
     let mut one_at_a_time = vec![];
     let mut migrateall = vec![];
@@ -50,6 +51,7 @@ fn main() {
         one_at_a_time.push(instance.one_at_a_time() / ours);
         migrateall.push(instance.migrateall() / ours);
     }
+
     let median = at(&mut over_bound, 0.5);
     let figures = serde_json::json!({
         "instances": instances,
@@ -59,6 +61,7 @@ fn main() {
         "migrateall_order_over_ours": rounded(mean(&migrateall)),
     });
     println!("{figures}");
+
     if median > MEDIAN_AT_MOST {
         eprintln!("the median is above {MEDIAN_AT_MOST}");
         std::process::exit(1);
@@ -88,32 +91,35 @@ fn drawn(seed: u64) -> Instance {
     let links: Vec<f64> =
         (0..hosts).map(|_| [1.0, 1.0, 2.5, 10.0][rng.usize(..4)] * GIGABIT).collect();
     let per_host = rng.usize(1..=4);
+
     let workloads: Vec<(usize, Workload)> = (0..guests)
         .map(|_| {
-            let choices =
-                (leaving..hosts).map(|room| PlaceOption { place: Place::Room(room), rank: 0 });
+            let choices = (leaving..hosts)
+                .map(|room| PlaceOption { place: Place::Room(room), rank: 0 })
+                .collect();
             let memory_bytes = [1, 1, 2, 2, 4, 4, 8, 16, 32][rng.usize(..9)] * GIB;
             let disks = match rng.u8(..6) {
                 0 => [("local".to_owned(), rng.u64(8..64) * GIB)].into(),
                 _ => std::collections::BTreeMap::new(),
             };
-            let choices = choices.collect();
             (rng.usize(..leaving), Workload { memory_bytes, disks, choices, ..Workload::default() })
         })
         .collect();
+
     let needed: u64 = workloads.iter().map(|(_, workload)| workload.memory_bytes).sum();
     // The remaining hosts have 1.2 to 2 times the needed memory in total.
     let spare = rng.f64() * 0.8 + 1.2;
     let each = (needed as f64 * spare) as u64 / (hosts - leaving) as u64 + 32 * GIB;
-    let room = HostCapacity {
+    let capacity = HostCapacity {
         most_millicores: None,
         free_bytes: each,
         free_millicores: 0,
         storages: [("local".to_owned(), u64::MAX / 2)].into(),
     };
-    let rooms = vec![room; hosts];
+    let capacities = vec![capacity; hosts];
+
     let wanted: Vec<Workload> = workloads.iter().map(|(_, workload)| workload.clone()).collect();
-    let places = assign(&rooms, &wanted).expect("all guests fit");
+    let places = assign(&capacities, &wanted).expect("all guests fit");
     let job = |(index, (from, workload)): (usize, &(usize, Workload))| {
         let Place::Room(to) = places[index] else { panic!("every guest migrates") };
         let vmid = 100 + u32::try_from(index).expect("few guests");
@@ -130,8 +136,12 @@ impl Instance {
         let widest = |job: &Job| self.links[job.from].min(self.links[job.to]);
         let largest = self.jobs.iter().map(|job| job.bytes / widest(job)).fold(0.0, f64::max);
         let over = |host: usize| {
-            let there = self.jobs.iter().filter(|job| job.from == host || job.to == host);
-            let bytes: f64 = there.map(|job| job.bytes).sum();
+            let bytes: f64 = self
+                .jobs
+                .iter()
+                .filter(|job| job.from == host || job.to == host)
+                .map(|job| job.bytes)
+                .sum();
             bytes / self.links[host]
         };
         (0..self.links.len()).map(over).fold(largest, f64::max)
@@ -147,6 +157,7 @@ impl Instance {
         let network = Network { links: &links, speed_limit: None, overhead: Duration::ZERO };
         let transfer =
             |job: &Job| Transfer { from: job.from, to: job.to, bytes: job.bytes, class: 0 };
+
         self.simulate(true, |waiting, running| {
             let waiting: Vec<Transfer> = waiting.iter().map(transfer).collect();
             let running: Vec<Transfer> = running.iter().map(transfer).collect();
@@ -182,6 +193,7 @@ impl Instance {
         waiting.sort_by_key(|job| job.vmid);
         let mut running: Vec<Job> = Vec::new();
         let mut seconds = 0.0;
+
         loop {
             let begun = next(&waiting, &running);
             running.extend(begun.iter().map(|index| waiting[*index]));
@@ -190,6 +202,7 @@ impl Instance {
                 index += 1;
                 !begun.contains(&(index - 1))
             });
+
             if strict {
                 self.keeps_to_the_limits(&running);
             }
@@ -197,9 +210,13 @@ impl Instance {
                 assert!(waiting.is_empty(), "guests wait and none migrates");
                 return seconds;
             }
+
             let rates = self.rates(&running);
-            let ends = running.iter().zip(&rates).map(|(job, rate)| job.bytes / rate);
-            let step = ends.fold(f64::MAX, f64::min);
+            let step = running
+                .iter()
+                .zip(&rates)
+                .map(|(job, rate)| job.bytes / rate)
+                .fold(f64::MAX, f64::min);
             seconds += step;
             for (job, rate) in running.iter_mut().zip(&rates) {
                 job.bytes -= rate * step;
@@ -222,20 +239,19 @@ impl Instance {
         let mut left = self.links.clone();
         loop {
             let unset = |host: usize| {
-                let there = running.iter().zip(&rates);
-                there
+                running
+                    .iter()
+                    .zip(&rates)
                     .filter(|(job, rate)| rate.is_nan() && (job.from == host || job.to == host))
                     .count()
             };
-            let shares = (0..left.len())
+            let tightest = (0..left.len())
                 .map(|host| (host, unset(host)))
                 .filter(|(_, sharing)| *sharing > 0)
-                .map(|(host, sharing)| (left[host] / sharing as f64, host));
-            let Some((share, tight)) =
-                shares.min_by(|(share, _), (other, _)| share.total_cmp(other))
-            else {
-                return rates;
-            };
+                .map(|(host, sharing)| (left[host] / sharing as f64, host))
+                .min_by(|(share, _), (other, _)| share.total_cmp(other));
+            let Some((share, tight)) = tightest else { return rates };
+
             for (job, rate) in running.iter().zip(&mut rates) {
                 if rate.is_nan() && (job.from == tight || job.to == tight) {
                     *rate = share;

@@ -118,13 +118,13 @@ impl Hooks for Meter {
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
         let mut figures = self.0.borrow_mut();
         let passed = turn.at.saturating_sub(figures.last).as_secs();
-        for (host, machine) in stage.world().hosts().enumerate() {
+        for (host, machine) in simulation.world().hosts().enumerate() {
             let on = machine.phase.draws_power();
             figures.on_seconds[host] += if figures.on[host] { passed } else { 0 };
             if host == 1 && on && !figures.on[host] {
@@ -132,7 +132,8 @@ impl Hooks for Meter {
             }
             figures.on[host] = on;
         }
-        figures.without_quorum = stage.world().tally().seconds_without_quorum();
+
+        figures.without_quorum = simulation.world().tally().seconds_without_quorum();
         figures.last = turn.at;
         lasts
     }
@@ -166,6 +167,7 @@ fn least(loads: &Loads) -> u64 {
         }
         best = next;
     }
+
     best.into_values().min().expect("it may be on all the time")
 }
 
@@ -174,9 +176,11 @@ fn working_days(random: &mut Rng) -> Loads {
     let day = |day: u64| {
         // The month begins on a Tuesday.
         let weekend = [4, 5].contains(&(day % 7));
-        let (begins, ends) = (random.u64(7..=10), random.u64(16..=20));
+        let begins = random.u64(7..=10);
+        let ends = random.u64(16..=20);
         let break_at = random.u64(11..=15);
         let evening = random.u64(19..=60);
+
         let at_work = |hour: u64| {
             !weekend && (begins..ends).contains(&hour) && !(break_at <= 13 && hour == break_at)
                 || (evening..evening + 2).contains(&hour)
@@ -206,6 +210,7 @@ fn main() {
         let days = spot_testkit::sample::size("SPOT_ENERGY_DAYS", DAYS, DAYS);
         return println!("{}", serde_json::json!({ "equal_votes": equal_votes::all(days) }));
     }
+
     let mut random = Rng::with_seed(1);
     let line = serde_json::json!({
         "working_days": shown("working_days", month(&working_days(&mut random))),
@@ -233,9 +238,11 @@ fn month(loads: &Loads) -> serde_json::Value {
             );
         }
     }
+
     let figures = played(&home, POLICY, Vec::new(), MONTH);
     let most = figures.wakes.values().max().copied().unwrap_or(0);
     assert!(most <= STARTS_A_DAY, "host2 came on {most} times on one day");
+
     let on = figures.on_seconds[1];
     let least = least(loads);
     serde_json::json!({
@@ -255,14 +262,17 @@ fn nights() -> serde_json::Value {
     let least = [MONTH, MONTH, DAYS * (12 * HOUR + BOOT_SECONDS)];
     serde_json::json!({
         "energy_percent_of_the_least": energy(&figures.on_seconds) * 100 / energy(&least),
-        "hours_on": Vec::from_iter(figures.on_seconds[..3].iter().map(|seconds| seconds / HOUR)),
+        "hours_on": figures.on_seconds[..3].iter().map(|seconds| seconds / HOUR).collect::<Vec<_>>(),
     })
 }
 
 /// Watt-seconds of a month in which the hosts are on for so long.
 fn energy(on_seconds: &[u64]) -> u64 {
-    let host = |(on, watts): (&u64, u64)| on * watts + MONTH.saturating_sub(*on) * OFF_WATTS;
-    on_seconds.iter().zip(WATTS).map(host).sum()
+    on_seconds
+        .iter()
+        .zip(WATTS)
+        .map(|(on, watts)| on * watts + MONTH.saturating_sub(*on) * OFF_WATTS)
+        .sum()
 }
 
 fn played(
@@ -288,6 +298,7 @@ fn played(
         events,
         truth: None,
     };
+
     drop(block_on_local(play(home, &meter)));
     meter.0.take()
 }

@@ -55,7 +55,7 @@ const SHOWN: f64 = 6.0 * 3600.0 + 37.0 * 60.0 + 13.0;
 
 /// Records the requests to the cluster and their times.
 #[derive(Default)]
-struct Door {
+struct Recorder {
     clock: OnceCell<LeapClock>,
     asked: RefCell<Vec<(f64, Request)>>,
     calls: Cell<usize>,
@@ -63,20 +63,22 @@ struct Door {
     planned: Cell<Option<(f64, usize)>>,
 }
 
-impl Door {
+impl Recorder {
     fn now(&self) -> f64 {
         self.clock.get().map_or(0.0, |clock| clock.now().monotonic.as_secs_f64())
     }
 
     /// The first such request from `since` on.
     fn first(&self, since: f64, wanted: impl Fn(&Request) -> bool) -> f64 {
-        let asked = self.asked.borrow();
-        let found = asked.iter().find(|(at, request)| *at >= since && wanted(request));
-        found.map_or(f64::NAN, |(at, _)| *at)
+        self.asked
+            .borrow()
+            .iter()
+            .find(|(at, request)| *at >= since && wanted(request))
+            .map_or(f64::NAN, |(at, _)| *at)
     }
 }
 
-impl Hooks for Door {
+impl Hooks for Recorder {
     fn before_call(&self, _call: &Call) {
         self.calls.set(self.calls.get() + 1);
     }
@@ -90,13 +92,13 @@ impl Hooks for Door {
         asked.await
     }
 
-    fn before_turn(&self, stage: &Simulation, _asks: &[Submission]) {
-        let _known = self.clock.set(stage.clock.clone());
+    fn before_turn(&self, simulation: &Simulation, _submissions: &[Submission]) {
+        let _known = self.clock.set(simulation.clock.clone());
     }
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -113,34 +115,40 @@ fn main() {
     let file = PolicyFile { name: "latency".into(), text: MORNING.into() };
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
-    let door = Rc::new(Door::default());
-    let (record, _) = block_on_local(record_beside(&story, &door));
+
+    let recorder = Rc::new(Recorder::default());
+    let (record, _) = block_on_local(record_beside(&story, &recorder));
     if std::env::var_os("SPOT_LATENCY_LOG").is_some() {
         for line in &record.lines {
             eprintln!("{:9.2}  {:8} {}", line.at.as_secs_f64(), line.who, line.what);
         }
-        for (at, request) in door.asked.borrow().iter() {
+        for (at, request) in recorder.asked.borrow().iter() {
             eprintln!("{at:9.2}  {request}");
         }
     }
 
     let happened = |who: &str, what: &str, since: f64| {
-        let is = |line: &&LogLine| {
-            line.entry.is_none() && line.at.as_secs_f64() >= since && line.who == who
-        };
-        let found = record.lines.iter().filter(is).find(|line| line.what.contains(what));
-        found.map_or(f64::NAN, |line| line.at.as_secs_f64())
+        record
+            .lines
+            .iter()
+            .filter(|line| {
+                line.entry.is_none() && line.at.as_secs_f64() >= since && line.who == who
+            })
+            .find(|line| line.what.contains(what))
+            .map_or(f64::NAN, |line| line.at.as_secs_f64())
     };
     let off = |host: &str, since: f64| {
-        door.first(
+        recorder.first(
             since,
             |request| matches!(request, Request::PowerOff { host: target } if *target == host.into()),
         )
     };
+
     let ready = happened("host2", "its API answers", 0.0);
-    let moves = door.first(ready, |request| matches!(request, Request::Migrate { .. }));
+    let moves = recorder.first(ready, |request| matches!(request, Request::Migrate { .. }));
     let closes = 2.5 * 3600.0;
     let host2_off = off("host2", closes);
+
     let gone = |line: &&LogLine| {
         let at = line.at.as_secs_f64();
         line.entry.is_none() && (closes..host2_off).contains(&at) && line.what.starts_with("moved ")
@@ -178,14 +186,15 @@ fn main() {
     ]
     .into_iter()
     .collect();
-    let (planned, first_calls) = door.planned.get().unwrap_or((f64::NAN, 0));
+
+    let (planned, first_calls) = recorder.planned.get().unwrap_or((f64::NAN, 0));
     println!(
         "{}",
         serde_json::json!({
             "bench": "latency",
             "waits": waits,
             "first_plan": { "seconds": rounded(planned), "requests": first_calls },
-            "requests": door.calls.get(),
+            "requests": recorder.calls.get(),
         })
     );
 }

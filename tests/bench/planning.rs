@@ -30,8 +30,6 @@ use spot_story::block_on_local;
 const TURNS: u32 = 30;
 const FIRST: u32 = 5;
 
-type Over = PveBackend;
-
 /// The most hosts of a cluster, at which growth with the guests is measured.
 const MOST_HOSTS: usize = 32;
 /// Growth with the guests may be this steep, in what one noisy machine can tell from linear.
@@ -62,11 +60,13 @@ fn main() {
     }
     let exponent = slope(&growth);
     let shown = (exponent * 1e3).round() / 1e3;
+
     let emptying = EMPTIED_GUESTS.map(|guests| {
         let turn = figure(block_on_local(emptying(MOST_HOSTS, guests)));
         eprintln!("emptying {MOST_HOSTS} hosts of {guests} guests: turn {turn} ms");
         serde_json::json!({ "hosts": MOST_HOSTS, "guests": guests, "turn_ms": turn })
     });
+
     let ruled = RULED_GUESTS.map(|guests| {
         let policy = policy(MOST_HOSTS, guests / 10);
         let (mut service, inbox, _) = service(MOST_HOSTS, guests, &policy);
@@ -75,13 +75,16 @@ fn main() {
         ((guests as f64).ln(), turn.as_secs_f64().ln())
     });
     let with_rules = (slope(&ruled) * 1e3).round() / 1e3;
+
     let pool = figure(block_on_local(pool(MOST_HOSTS, 1_000)));
     eprintln!("a plan that chooses among {MOST_HOSTS} hosts for 1,000 guests: {pool} ms");
+
     let growth = serde_json::json!({
         "pool_plan_ms": pool,
         "points": points, "exponent": shown, "emptying": emptying, "exponent_with_rules": with_rules,
     });
     println!("{growth}");
+
     if exponent.max(with_rules) > EXPONENT_AT_MOST {
         eprintln!("the time grows faster than the guests: exponents {shown}, {with_rules}");
         std::process::exit(1);
@@ -92,7 +95,8 @@ fn main() {
 fn slope(points: &[(f64, f64)]) -> f64 {
     let count = points.len() as f64;
     let middle = |of: fn(&(f64, f64)) -> f64| points.iter().map(of).sum::<f64>() / count;
-    let (x, y) = (middle(|point| point.0), middle(|point| point.1));
+    let x = middle(|point| point.0);
+    let y = middle(|point| point.1);
     let along: f64 = points.iter().map(|point| (point.0 - x) * (point.1 - y)).sum();
     along / points.iter().map(|point| (point.0 - x).powi(2)).sum::<f64>()
 }
@@ -124,11 +128,15 @@ fn measure(hosts: usize, guests: usize) -> (serde_json::Value, f64) {
 }
 
 /// A service that is about to take up `policy`.
-fn service(hosts: usize, guests: usize, policy: &Policy) -> (Service<Over>, Inbox, LeapClock) {
+fn service(
+    hosts: usize,
+    guests: usize,
+    policy: &Policy,
+) -> (Service<PveBackend>, Inbox, LeapClock) {
     service_of(&world(hosts, guests), policy)
 }
 
-fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock) {
+fn service_of(world: &str, policy: &Policy) -> (Service<PveBackend>, Inbox, LeapClock) {
     let world = World::read(world).expect("a sound world");
     let clock = LeapClock::new(world.now());
     let endpoint = |host: &spot_sim::power::Host| {
@@ -139,10 +147,12 @@ fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock)
         prefer: vec!["host1".into()],
         token: spot_sim::rights::DEFAULT_TOKEN.into(),
     };
+
     let world = world.share(&clock);
     let transport = MemoryTransport::new(world.clone(), clock.clone());
-    let live: Over =
+    let live =
         PveBackend::new(transport, MemoryWaker::new(world), clock.clone(), endpoints.clone());
+
     let store = Journal::in_memory("bench", "bench").expect("a journal in memory");
     let settings = ServiceSettings {
         cluster: "bench".into(),
@@ -150,8 +160,8 @@ fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock)
         here: Here::Host("host1".into()),
         price: None,
     };
-    let news = PolicyUpdate::Valid { policy: Box::new(policy.clone()), commit: "bench".into() };
-    let inbox = Inbox { policy: Some(news), ..Inbox::default() };
+    let update = PolicyUpdate::Valid { policy: Box::new(policy.clone()), commit: "bench".into() };
+    let inbox = Inbox { policy: Some(update), ..Inbox::default() };
     (Service::new(live, store, settings), inbox, clock)
 }
 
@@ -162,14 +172,16 @@ async fn emptying(hosts: usize, guests: usize) -> Duration {
         let report = service.turn(std::mem::take(&mut inbox)).await;
         service.backend().wait_until(report.revisit).await;
     }
+
     let hosts = (2..=hosts).map(|host| format!("host{host}").as_str().into()).collect();
-    let ask = Command::Down { hosts, until: None, for_seconds: None, leave_others: false };
+    let command = Command::Down { hosts, until: None, for_seconds: None, leave_others: false };
     inbox.commands.push(Submission {
-        command: ask,
+        command,
         by: "bench".into(),
         confirmed: true,
         reply_to: None,
     });
+
     // The first turns read what the guests are.
     loop {
         let report = service.turn(std::mem::take(&mut inbox)).await;
@@ -178,11 +190,12 @@ async fn emptying(hosts: usize, guests: usize) -> Duration {
             break;
         }
     }
+
     rounds(&mut service, inbox, EMPTYING_TURNS).await
 }
 
 /// The mean time of so many turns.
-async fn rounds(service: &mut Service<Over>, mut inbox: Inbox, turns: u32) -> Duration {
+async fn rounds(service: &mut Service<PveBackend>, mut inbox: Inbox, turns: u32) -> Duration {
     let mut taken = Duration::ZERO;
     for _ in 0..turns {
         let began = worked();
@@ -212,6 +225,7 @@ async fn pool(hosts: usize, guests: usize) -> Duration {
     );
     let world = world(hosts, guests).replace("memory_gib: 4096", "memory_gib: 56");
     let (mut service, inbox, clock) = service_of(&world, &policy);
+
     // Enough to read what the guests are.
     rounds(&mut service, inbox, 80).await;
     planned(service, &policy, &clock, guests).await
@@ -219,7 +233,7 @@ async fn pool(hosts: usize, guests: usize) -> Duration {
 
 /// The mean time of a plan for the cluster as it is.
 async fn planned(
-    service: Service<Over>,
+    service: Service<PveBackend>,
     policy: &Policy,
     clock: &LeapClock,
     guests: usize,
@@ -228,6 +242,7 @@ async fn planned(
     let ledger: Ledger = store.ledger().clone();
     let seen = live.observe(&[]).await;
     assert_eq!(seen.guests.len(), guests, "every guest is seen");
+
     let began = worked();
     for _ in 0..TURNS {
         drop(plan::plan(policy, &seen, &ledger, clock.now(), &plan::PreviousTurn::default()));
@@ -252,6 +267,7 @@ fn world(hosts: usize, guests: usize) -> String {
         let _written =
             writeln!(text, "  - {{ name: host{host}, mac: \"{mac}\", memory_gib: 4096{low} }}");
     }
+
     text += "storages: [{ name: shared, shared: true }]\nguests:\n";
     for guest in 0..guests {
         let vmid = 100 + guest;
@@ -282,6 +298,7 @@ fn written(hosts: usize, more: usize) -> String {
             "  host{host}: {{ tier: medium, mac: \"{mac}\", wake: {{ proven: true }} }}"
         );
     }
+
     text += "guests:\n";
     for rule in 0..more {
         let _written = writeln!(
@@ -296,6 +313,7 @@ fn written(hosts: usize, more: usize) -> String {
              policies:\n  - { name: working-days, hosts: [";
     text += &(2..=hosts).map(|host| format!("host{host}")).collect::<Vec<_>>().join(", ");
     text += "], run: [{ from: \"0 5 * * Mon-Fri\", for: 14h }] }\n";
+
     for policy in 0..more {
         let host = 2 + policy % (hosts - 1);
         let minute = policy % 60;

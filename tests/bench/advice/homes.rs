@@ -47,7 +47,7 @@ struct DrawnHabit {
 
 impl fmt::Display for DrawnHome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let votes = Vec::from_iter(self.votes.iter().map(ToString::to_string)).join("/");
+        let votes = self.votes.iter().map(ToString::to_string).collect::<Vec<_>>().join("/");
         let device = if self.qdevice { "+QDevice" } else { "" };
         let pve = if self.old_pve { 8 } else { 9 };
         let habits = if self.regular { "regular" } else { "irregular" };
@@ -76,7 +76,7 @@ impl DrawnHabit {
     fn regular(random: &mut Rng) -> DrawnHabit {
         let some_days = |random: &mut Rng| {
             let first = random.usize(..7);
-            Vec::from_iter((0..7).filter(|day| *day == first || random.u8(..5) < 2))
+            (0..7).filter(|day| *day == first || random.u8(..5) < 2).collect::<Vec<_>>()
         };
         let (days, from, hours, by_person) = match random.u8(..4) {
             0 => ((0..5).collect(), 7..10, 6..10, true),
@@ -84,6 +84,7 @@ impl DrawnHabit {
             2 => (vec![5, 6], 9..16, 3..9, true),
             _ => ((0..7).collect(), 1..5, 1..3, false),
         };
+
         DrawnHabit {
             days,
             from: random.usize(from) * 60 + random.usize(..4) * 15,
@@ -108,7 +109,7 @@ impl DrawnHabit {
     }
 
     fn day_names(&self) -> String {
-        Vec::from_iter(self.days.iter().map(|day| DAYS[*day])).join(",")
+        self.days.iter().map(|day| DAYS[*day]).collect::<Vec<_>>().join(",")
     }
 
     fn in_world(&self) -> Value {
@@ -132,7 +133,7 @@ impl DrawnHome {
     pub fn of(seed: u64) -> DrawnHome {
         let mut random = Rng::with_seed(seed);
         let hosts = [1, 2, 2, 3, 3, 3, 3, 4, 5][random.usize(..9)];
-        let per_host = Vec::from_iter((0..hosts).map(|_| random.usize(1..=3)));
+        let per_host: Vec<_> = (0..hosts).map(|_| random.usize(1..=3)).collect();
         let regular = random.u8(..5) > 0;
         DrawnHome::with(seed, &per_host, regular, &mut random)
     }
@@ -153,16 +154,18 @@ impl DrawnHome {
         let uneven = storage != "nas" && random.u8(..5) < 2;
         votes[0] = if uneven { hosts } else { 1 };
         let qdevice = !uneven && hosts.is_multiple_of(2) && random.u8(..4) > 0;
+
         let mut guests = Vec::new();
         for (host, count) in per_host.iter().enumerate() {
             for _ in 0..*count {
                 let container = random.u8(..5) < 2;
                 let is_used = (host > 0 || hosts == 1) && random.u8(..5) > 0;
-                let mut habits = Vec::from_iter(is_used.then(|| DrawnHabit::regular(random)));
+                let mut habits = if is_used { vec![DrawnHabit::regular(random)] } else { vec![] };
                 if is_used && !regular {
                     habits.truncate(random.usize(..2));
                     habits.push(DrawnHabit::irregular(random));
                 }
+
                 let on_demand = habits.iter().any(|habit| habit.varies > 0) && random.u8(..5) == 0;
                 let passthrough = !container && random.u8(..4) == 0;
                 let storage = if random.u8(..5) == 0 { "local-lvm" } else { storage };
@@ -176,6 +179,7 @@ impl DrawnHome {
                 });
             }
         }
+
         let old_pve = random.u8(..5) == 0;
         let backup = random.bool();
         DrawnHome { regular, old_pve, seed, votes, qdevice, storage, backup, guests }
@@ -206,26 +210,27 @@ impl DrawnHome {
                 "vmid": vmid, "kind": if guest.container { "ct" } else { "vm" }, "host": name(guest.host),
                 "state": if guest.on_demand { "stopped" } else { "running" }, "onboot": !guest.on_demand,
                 "cores": 2, "disks": [{ "storage": guest.storage, "gib": 16 }],
-                "hostpci": Vec::from_iter(guest.passthrough.then(|| pci_address(vmid - 99))),
+                "hostpci": guest.passthrough.then(|| pci_address(vmid - 99)).as_slice(),
                 "habits": guest.habits.iter().map(DrawnHabit::in_world).collect::<Value>(),
             })
         };
+
         let mut storages = vec![
             json!({ "name": "local", "content": "backup" }),
             json!({ "name": "local-lvm", "kind": "lvmthin" }),
             json!({ "name": "local-zfs", "kind": "zfspool" }),
         ];
-        storages.extend(
-            (self.storage == "nas")
-                .then(|| json!({ "name": "nas", "kind": "nfs", "shared": true })),
-        );
+        if self.storage == "nas" {
+            storages.push(json!({ "name": "nas", "kind": "nfs", "shared": true }));
+        }
         let backup = json!({ "schedule": "02:30", "storage": "local", "all": 1, "lasts": "25m" });
+
         let world = json!({
             "start": start, "seed": self.seed, "timezone": ZONE, "standalone": self.is_standalone(),
             "hosts": self.votes.iter().enumerate().map(host).collect::<Value>(),
             "guests": self.guests.iter().zip(100..).map(guest).collect::<Value>(),
             "storages": storages,
-            "backups": Vec::from_iter(self.backup.then_some(backup)),
+            "backups": self.backup.then_some(backup).as_slice(),
             "qdevice": self.qdevice.then(|| json!({ "algorithm": "ffsplit", "votes": 1 })),
         });
         World::read(&world.to_string()).expect("the home is sound")
@@ -236,6 +241,7 @@ impl DrawnHome {
         let sleepers = usize::from(!self.is_standalone())..self.votes.len();
         let tier = |at: usize| if sleepers.contains(&at) { "medium" } else { "low" };
         let host = |at: usize| (name(at), json!({ "tier": tier(at), "mac": mac(at) }));
+
         let stays = |guest: &DrawnGuest| {
             guest.container
                 || guest.passthrough
@@ -243,15 +249,19 @@ impl DrawnHome {
                 || guest.storage != "nas"
                 || self.is_standalone()
         };
-        let stopped = self.guests.iter().zip(100..).filter(|(guest, _)| stays(guest));
-        let rules = stopped.map(
-            |(_, vmid): (_, u32)| json!({ "match": { "vmid": [vmid] }, "otherwise": "shutdown" }),
-        );
+        let rules: Value = self
+            .guests
+            .iter()
+            .zip(100_u32..)
+            .filter(|(guest, _)| stays(guest))
+            .map(|(_, vmid)| json!({ "match": { "vmid": [vmid] }, "otherwise": "shutdown" }))
+            .collect();
+
         let mut policies = Vec::new();
         for at in sleepers.clone() {
             let guests = || self.guests.iter().filter(|guest| guest.host == at);
-            let run =
-                Vec::from_iter(guests().flat_map(|guest| &guest.habits).map(DrawnHabit::window));
+            let run: Vec<_> =
+                guests().flat_map(|guest| &guest.habits).map(DrawnHabit::window).collect();
             if !run.is_empty() {
                 policies.push(json!({ "name": name(at), "hosts": [name(at)], "run": run }));
             }
@@ -260,9 +270,10 @@ impl DrawnHome {
                 policies.push(json!({ "name": format!("backup{at}"), "hosts": [name(at)], "for_backups": jobs }));
             }
         }
+
         let policy = json!({
             "timezone": ZONE, "hosts": (0..self.votes.len()).map(host).collect::<Value>(),
-            "guests": rules.collect::<Value>(), "policies": policies,
+            "guests": rules, "policies": policies,
         });
         policy.to_string()
     }

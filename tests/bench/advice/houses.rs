@@ -86,6 +86,7 @@ impl House {
             "cpu": "2%", "network": "40 kB/s",
         });
         let recording = json!({ "from": "00:00", "for": "24h", "cpu": "35%", "network": "2 MB/s" });
+
         let mut guests = vec![
             json!({
                 "vmid": NAS, "kind": "vm", "name": "truenas", "host": "host2", "memory_mib": 8192, "onboot": true,
@@ -107,6 +108,7 @@ impl House {
         );
         guests[1]["needs"] = json!([NAS]);
         guests[2]["needs"] = json!([NAS]);
+
         let mut tank =
             json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by_guest": NAS });
         for command in commands {
@@ -118,6 +120,7 @@ impl House {
                 other => panic!("the simulated owner cannot run `{other}`"),
             }
         }
+
         let world = json!({
             "start": start, "seed": self.seed, "timezone": ZONE, "guests": guests,
             "hosts": [
@@ -155,33 +158,40 @@ impl House {
         let here = Here::Host("host1".into());
         let home = read_home(self.world(now(), &[]), here.clone()).await;
         let advice = accepted_advice(&home);
+
         let mounts = advice.mounts_to_end(&home).into_iter().map(|(.., command)| command);
         let startup = advice.startup_commands(&home).into_iter().map(|(_, command)| command);
-        let world = self.world(now() - WARM_UP, &Vec::from_iter(mounts.chain(startup)));
+        let commands: Vec<_> = mounts.chain(startup).collect();
+        let world = self.world(now() - WARM_UP, &commands);
+
         let mut policy = advice.policy;
         policy.hosts.values_mut().for_each(|host| host.wake.proven = true);
         let watch = Rc::new(HouseWatch { policy: policy.clone(), ..HouseWatch::default() });
         let trial = Trial { world, policy, here, doors: Default::default(), events: Vec::new() };
-        let stage = play(trial.scenario(WEEK * weeks), &watch).await;
+        let simulation = play(trial.scenario(WEEK * weeks), &watch).await;
 
-        let world = stage.world();
+        let world = simulation.world();
         let until = now() + WEEK * weeks;
         let uses = [FILMS, MUSIC].map(|guest| (guest, world.uses_of(guest, now(), until)));
         let cut_off = world.missed_use().iter().filter(|missed| {
-            let its = uses
-                .iter()
+            uses.iter()
                 .filter(|(guest, _)| *guest == missed.guest)
-                .flat_map(|(_, periods)| periods);
-            its.into_iter().any(|used| used.start < missed.from && missed.from < used.end)
+                .flat_map(|(_, periods)| periods)
+                .any(|used| used.start < missed.from && missed.from < used.end)
         });
         let begun_while_off = uses.iter().flat_map(|(guest, all)| {
-            let missed = world.missed_use().iter().filter(|missed| missed.guest == *guest);
-            missed.filter(|missed| all.iter().any(|used| used.start == missed.from))
+            world
+                .missed_use()
+                .iter()
+                .filter(|missed| missed.guest == *guest)
+                .filter(|missed| all.iter().any(|used| used.start == missed.from))
         });
+
         let tally = world.tally();
         let on = Duration::from_secs(tally.awake_seconds(&"host2".into()) - watch.on_before.get());
         let mut requests = watch.requests_of_turns.take();
         requests.sort_unstable();
+
         HouseOutcome {
             uses: uses.iter().map(|(_, all)| all.len()).sum(),
             uses_cut_off: cut_off.count(),
@@ -209,10 +219,12 @@ fn container(vmid: Vmid, name: &str, habits: Value) -> Value {
 fn accepted_advice(home: &Home) -> WholeAdvice {
     let mut answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
     let first = WholeAdvice::proposing(home, &answers).expect("a proposal");
+
     let guests = AdviceSummary::of(home, &first, answers.mover).guests;
     let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
     answers.choices.extend(holders.map(|guest| (guest.vmid, ChoiceKind::Stop)));
-    assert_eq!(Vec::from_iter(answers.choices.keys()), [&NAS]);
+    assert_eq!(answers.choices.keys().collect::<Vec<_>>(), [&NAS]);
+
     WholeAdvice::proposing(home, &answers).expect("a proposal")
 }
 
@@ -248,11 +260,11 @@ impl Hooks for HouseWatch {
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let world = stage.world();
+        let world = simulation.world();
         let requests = self.requests.take();
         if turn.at <= WARM_UP {
             let rest = (WARM_UP - turn.at).as_secs();
@@ -261,9 +273,11 @@ impl Hooks for HouseWatch {
             self.on_before.set(world.tally().awake_seconds(&host2) + if is_on { rest } else { 0 });
             return lasts;
         }
+
         if turn.report.entries.is_empty() && turn.report.published.plan.moves.is_empty() {
             self.requests_of_turns.borrow_mut().push(requests);
         }
+
         let nas_runs = world.guest(NAS).is_some_and(|nas| nas.run == GuestRunState::Running);
         let harmed = world.guests().filter(|guest| match guest.run {
             GuestRunState::Running => {

@@ -43,8 +43,12 @@ struct Work {
 
 /// Plays every home, and fails if one loses its quorum or uses too much.
 pub fn all(days: u64) -> Value {
-    let play = |(home, seed): (&Home, u64)| (home.name, shown(home.name, home.play(days, seed)));
-    let figures: Value = HOMES.iter().zip(1..).map(play).collect();
+    let figures: Value = HOMES
+        .iter()
+        .zip(1..)
+        .map(|(home, seed)| (home.name, shown(home.name, home.play(days, seed))))
+        .collect();
+
     for home in &HOMES {
         let its = &figures[home.name];
         let percent = its["energy_percent_of_the_least"].as_u64().expect("a whole number");
@@ -67,13 +71,15 @@ impl Home {
         let least = self.least(&work.needed);
         let seconds = days * 24 * HOUR;
         let figures = played(&self.world(&work), &self.policy(&work), work.leases, seconds);
+
         let on = &figures.on_seconds[..self.watts.len()];
         let energy = |on: &[u64]| -> u64 {
-            let host =
-                |(on, watts): (&u64, &u64)| on * watts + seconds.saturating_sub(*on) * OFF_WATTS;
-            on.iter().zip(self.watts).map(host).sum()
+            on.iter()
+                .zip(self.watts)
+                .map(|(on, watts)| on * watts + seconds.saturating_sub(*on) * OFF_WATTS)
+                .sum()
         };
-        let hours = |on: &[u64]| Vec::from_iter(on.iter().map(|seconds| seconds / HOUR));
+        let hours = |on: &[u64]| on.iter().map(|seconds| seconds / HOUR).collect::<Vec<_>>();
         json!({
             "energy_percent_of_the_least": (energy(on) * 100).div_ceil(energy(&least)),
             "hours_on": hours(on),
@@ -93,19 +99,22 @@ impl Home {
     fn draw(&self, days: usize, random: &mut Rng) -> Work {
         // The month begins on a Tuesday.
         const WEEK: [&str; 7] = ["Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "Mon"];
+
         let mut work = Work { needed: vec![vec![true; days * 24]], ..Work::default() };
         for host in 1..self.watts.len() {
             let mut needed = vec![false; days * 24];
             let mut need = |from: usize, hours: usize| {
                 needed.iter_mut().skip(from).take(hours).for_each(|hour| *hour = true);
             };
+
             let opens = random.usize(6..=18);
             let hours = random.usize(3..=10);
             let first = random.usize(..7);
             let open: Vec<usize> = (0..7).filter(|day| *day == first || random.bool()).collect();
-            let weekdays = Vec::from_iter(open.iter().map(|day| WEEK[*day])).join(",");
+            let weekdays = open.iter().map(|day| WEEK[*day]).collect::<Vec<_>>().join(",");
             let run = json!([{ "from": format!("0 {opens} * * {weekdays}"), "for": format!("{hours}h") }]);
             work.policies.push(json!({ "name": name(host), "hosts": [name(host)], "run": run }));
+
             let mut stopped = 0;
             for day in 0..days {
                 if open.contains(&(day % 7)) {
@@ -114,6 +123,7 @@ impl Home {
                 if random.u8(..3) > 0 {
                     continue;
                 }
+
                 let from = day * 24 + random.usize(7..=22);
                 let hours = random.usize(1..=6);
                 need(from, hours);
@@ -121,13 +131,15 @@ impl Home {
                 if from > stopped && random.u8(..4) == 0 {
                     stopped = from + random.usize(24..=48);
                     need(from, stopped - from);
-                    let (start, stop) = (format!("{}m", from * 60 + 10), format!("{stopped}h"));
+                    let start = format!("{}m", from * 60 + 10);
+                    let stop = format!("{stopped}h");
                     work.script.push(json!({ "after": start, "start_guest": 200 + host }));
                     work.script.push(json!({ "after": stop, "stop_guest": 200 + host }));
                 }
             }
             work.needed.push(needed);
         }
+
         work.leases.sort_by_key(|(at, _)| *at);
         work
     }
@@ -136,6 +148,7 @@ impl Home {
     fn least(&self, needed: &[Vec<bool>]) -> Vec<u64> {
         let hosts = || 0..self.watts.len();
         let has = |set: u32, host: usize| set >> host & 1 == 1;
+
         let mut seconds = vec![0; self.watts.len()];
         let mut before = u32::MAX;
         for hour in 0..needed[0].len() {
@@ -153,8 +166,11 @@ impl Home {
             let watts = |set: &u32| -> u64 {
                 hosts().filter(|host| has(*set, *host)).map(|host| self.watts[host]).sum()
             };
-            let sets = (0..1_u32 << self.watts.len()).filter(serves);
-            let set = sets.min_by_key(watts).expect("all hosts together have the votes");
+
+            let set = (0..1_u32 << self.watts.len())
+                .filter(serves)
+                .min_by_key(watts)
+                .expect("all hosts together have the votes");
             for host in hosts().filter(|host| has(set, *host)) {
                 seconds[host] += HOUR + if has(before, host) { 0 } else { BOOT_SECONDS };
             }
@@ -175,6 +191,7 @@ impl Home {
             guests.push(json!({ "vmid": 200 + host, "kind": "ct", "host": name(host),
                 "state": state, "disks": disks }));
         }
+
         let mut world = json!({
             "cluster": "energy", "start": "2026-01-05T23:00:00Z", "hosts": hosts, "guests": guests,
             "storages": [{ "name": "local-lvm", "kind": "lvmthin" }], "script": work.script,
@@ -197,6 +214,7 @@ impl Home {
             (name(host), settings)
         };
         let hosts: Value = self.watts.iter().enumerate().map(host).collect();
+
         let policy = json!({
             "timezone": "Europe/Berlin", "hosts": hosts, "policies": work.policies,
             "guests": [{ "match": { "any": true }, "pinned": true }], "quorum": { "qnetd": "outside" },
