@@ -67,12 +67,14 @@ pub fn walk(cluster: &Cluster, history: &[Step]) -> (Figures, Vec<String>) {
         Ok(walk) => walk,
         Err(cut) => return (figures, vec![cut.to_string()]),
     };
+
     let mut rulings = Rulings::begin(cluster);
     let mut before = Views::new();
     for (index, step) in history.iter().enumerate() {
         let so_far = &history[..=index];
         let stops = stops(&walk, step);
         let ruling = (!stops.is_empty()).then(|| rulings.judge(&walk, &before, &stops));
+
         let views = match walk.take(step) {
             Ok(views) => views,
             Err(aborted @ Cut::Aborted(_)) => {
@@ -86,6 +88,7 @@ pub fn walk(cluster: &Cluster, history: &[Step]) -> (Figures, Vec<String>) {
             }
         };
         rulings.remember(&walk.up, &stops);
+
         figures.points += 1;
         figures.views += views.len();
         let (agree, different) = compare(cluster, so_far, &views, &walk.refused);
@@ -93,6 +96,7 @@ pub fn walk(cluster: &Cluster, history: &[Step]) -> (Figures, Vec<String>) {
         if !different.is_empty() {
             faults.push(format!("{}\n{}", different.join("\n"), cluster.what_if(so_far)));
         }
+
         if let Some(ruling) = ruling {
             let lost: Vec<&String> =
                 views.iter().filter(|(_, view)| !view.quorate).map(|(name, _)| name).collect();
@@ -111,8 +115,10 @@ pub fn walk(cluster: &Cluster, history: &[Step]) -> (Figures, Vec<String>) {
                 Err(_) => {}
             }
         }
+
         before = views;
     }
+
     (figures, faults)
 }
 
@@ -147,28 +153,34 @@ fn compare(
     };
     let answers = whatif::answer(&what_if);
     let said = answers.last().expect("a history has a step");
+
     let mut agree = 0;
     let mut different = Vec::new();
     for (name, real) in views {
         let real = (real.expected, real.total, real.quorum, real.quorate);
-        let said = said.views.get(&HostName::from(name.as_str()));
-        let said = said.map(|said| (said.expected, said.total, said.quorum, said.quorate));
+        let said = said
+            .views
+            .get(&HostName::from(name.as_str()))
+            .map(|said| (said.expected, said.total, said.quorum, said.quorate));
         if said == Some(real) {
             agree += 1;
         } else {
             different.push(format!("{name}: the model says {said:?}, corosync {real:?}"));
         }
     }
+
     let modelled: BTreeSet<&str> = said.views.keys().map(|name| name.as_str()).collect();
     let running: BTreeSet<&str> = views.keys().map(String::as_str).collect();
     if modelled != running {
         different.push(format!("the model has {modelled:?} running, corosync {running:?}"));
     }
+
     let modelled: BTreeSet<&str> = said.refused.keys().map(|name| name.as_str()).collect();
     let real: BTreeSet<&str> = refused.keys().map(String::as_str).collect();
     if modelled != real {
         different.push(format!("the model refuses {modelled:?}, corosync {real:?}"));
     }
+
     (agree, different)
 }
 
@@ -194,6 +206,7 @@ impl Rulings {
         let (first, others) = names.split_first().expect("at least one host stops");
         let seen = observation(walk, views, others);
         let bounds = bounds(&seen, self.known_off.clone());
+
         let request = (Move::PowerOff(first.clone()), Request::PowerOff { host: first.clone() });
         let ruling = spot_gate::check(&[request], &[], &seen, &bounds);
         match ruling.refusals.first() {
@@ -206,9 +219,11 @@ impl Rulings {
 /// The clause, and the corosync features that it did not count on.
 fn reason(refusal: &spot_gate::Refusal, views: &Views) -> String {
     let mut reason = refusal.clause.to_owned();
-    let extras = ["2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale", "Qdevice"];
-    let shown = |flag: &&&str| views.values().any(|view| view.flags.contains(**flag));
-    let extras: Vec<&str> = extras.iter().filter(shown).copied().collect();
+    let extras: Vec<&str> =
+        ["2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale", "Qdevice"]
+            .into_iter()
+            .filter(|flag| views.values().any(|view| view.flags.contains(*flag)))
+            .collect();
     if !extras.is_empty() {
         reason += &format!(" ({})", extras.join(", "));
     }
@@ -232,6 +247,7 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
     seen.quorate = from.map(|name| views[name].quorate);
     seen.config_version = Some(walk.cluster.config_version);
     seen.seen_from = from.map(|name| HostName::from(name.as_str()));
+
     // `spot` may ask any member; its members are those that the asked one sees.
     let members: BTreeSet<HostName> =
         from.map(|name| views[name].members.keys().cloned().collect()).unwrap_or_default();
@@ -243,10 +259,12 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
         };
         seen.hosts.insert(host, look);
     }
+
     for (name, view) in views {
         let host = HostName::from(name.as_str());
         let question = Question::Evidence(host.clone());
         seen.answers.insert(question, stamp(Answer::Evidence(view.clone().into())));
+
         let online = |other: &String| {
             let other = HostName::from(other.as_str());
             let online = view.members.contains_key(&other);
@@ -259,14 +277,17 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
         };
         seen.answers
             .insert(Question::Membership(host.clone()), stamp(Answer::Membership(membership)));
+
         let link = stamp(Answer::Device(walk.device_link(name)));
         seen.answers.insert(Question::Device(host.clone()), link);
         seen.answers.insert(Question::LiveGuests(host), stamp(Answer::LiveGuests(BTreeMap::new())));
     }
+
     let audit = BTreeMap::from([("VM.Audit".to_owned(), true)]);
     let by_path = BTreeMap::from([("/vms".to_owned(), audit)]);
     let permissions = Permissions { by_path, ..Permissions::default() };
     seen.answers.insert(Question::Permissions, stamp(Answer::Permissions(permissions)));
+
     let stopping = |host: &HostName| ObservedTask {
         upid: format!("UPID:{host}:00000001:00000001:00000001:stopall::root@pam:"),
         host: host.clone(),

@@ -58,9 +58,11 @@ impl Step {
             }
             Step::Expected(votes, on) => json!({ "expected": votes, "on": on }),
             Step::Reload(votes, quorum) => {
-                let nodes = votes.iter().zip(1..);
-                let node = |(votes, at): (&u32, u32)| json!({ "name": name(at), "votes": votes });
-                let nodes: Vec<Value> = nodes.map(node).collect();
+                let nodes: Vec<Value> = votes
+                    .iter()
+                    .zip(1..)
+                    .map(|(votes, number)| json!({ "name": name(number), "votes": votes }))
+                    .collect();
                 json!({ "reload": { "nodes": nodes, "quorum": quorum } })
             }
         }
@@ -141,6 +143,7 @@ impl Cluster {
                  ring0_addr: {address}\n  }}\n"
             );
         }
+
         out += "}\n\nquorum {\n";
         if let Some(Device { algorithm, votes }) = &self.device {
             let server = backstage_address(SERVER_NUMBER);
@@ -161,6 +164,7 @@ impl Cluster {
                 other => writeln!(out, "  {key}: {other}"),
             };
         }
+
         let _ = write!(
             out,
             "}}\n\ntotem {{\n  cluster_name: lab\n  config_version: {}\n  interface {{\n    \

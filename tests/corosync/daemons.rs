@@ -77,6 +77,7 @@ impl Daemons {
             State { cluster: cluster.clone(), hosts, changed: false, lost: Vec::new(), samples: 0 };
         let inner = Inner { lab, state: Mutex::new(state), hands: Mutex::default() };
         let daemons = Daemons(Arc::new(inner));
+
         for name in &names {
             daemons.write_conf(name);
         }
@@ -167,6 +168,7 @@ impl Daemons {
             return;
         };
         let Some(output) = process.stdout.take() else { return };
+
         let daemons = self.clone();
         std::thread::spawn(move || {
             let mut text = String::new();
@@ -177,6 +179,7 @@ impl Daemons {
                     text.push('\n');
                     continue;
                 }
+
                 let view = daemons.read(&text);
                 text.clear();
                 if view.is_some() && !std::mem::replace(&mut answered, true) {
@@ -184,6 +187,7 @@ impl Daemons {
                 }
                 daemons.note(&host, view);
             }
+
             daemons.note(&host, None);
             let _ = process.wait();
         });
@@ -214,6 +218,7 @@ impl Daemons {
             }
             Some(_) | None => None,
         };
+
         let changed = seen.view != view;
         seen.view = view;
         state.changed |= changed;
@@ -223,10 +228,13 @@ impl Daemons {
     /// Parses the output of the tool.
     fn read(&self, text: &str) -> Option<CorosyncReport> {
         let value = |name: &str| {
-            let mut lines = text.lines().filter_map(|line| line.split_once(':'));
-            lines.find(|(key, _)| *key == name).map(|(_, value)| value.trim())
+            text.lines()
+                .filter_map(|line| line.split_once(':'))
+                .find(|(key, _)| *key == name)
+                .map(|(_, value)| value.trim())
         };
         let figure = |name: &str| value(name)?.split_whitespace().next()?.parse().ok();
+
         let names = self.state().cluster.names();
         let mut table = text.lines().skip_while(|line| !line.contains("Nodeid"));
         let with_device = table.next()?.contains("Qdevice");
@@ -241,12 +249,14 @@ impl Daemons {
                 device = Some((votes, None));
                 continue;
             };
+
             let host = HostName::from(names.get(at)?.as_str());
             let word = words.next();
             let state = if with_device { word } else { None };
             let state = state.and_then(|state| STATES.into_iter().find(|known| *known == state));
             members.push(Member { host, number, votes, device: state });
         }
+
         let flags: Vec<&str> = value("Flags")?.split_whitespace().collect();
         Some(CorosyncReport {
             quorate: value("Quorate")? == "Yes",
@@ -267,14 +277,17 @@ impl Daemons {
             let mut state = self.state();
             state.cluster.reload(votes, &BTreeMap::new());
             let version = state.cluster.config_version;
-            let running = state.hosts.iter_mut().filter(|(_, seen)| seen.view.is_some());
-            running
+            state
+                .hosts
+                .iter_mut()
+                .filter(|(_, seen)| seen.view.is_some())
                 .map(|(host, seen)| {
                     seen.file_version = version;
                     host.clone()
                 })
                 .collect()
         };
+
         for host in &running {
             self.write_conf(host.as_str());
         }
@@ -288,6 +301,7 @@ impl Daemons {
         if let Some(host) = running.first() {
             self.0.lab.output(host.as_str(), &["corosync-cfgtool", "-R"]);
         }
+
         let mut state = self.state();
         for (_, seen) in state.hosts.iter_mut().filter(|(host, _)| running.contains(host)) {
             seen.config_version = seen.file_version;
@@ -296,26 +310,29 @@ impl Daemons {
 
     fn edit_votes(&self, host: &HostName, votes: u32) {
         let nodes = self.state().cluster.nodes.clone();
-        let votes =
-            nodes.iter().map(|(name, had)| if name == host.as_str() { votes } else { *had });
-        self.new_file(&votes.collect::<Vec<_>>());
+        let votes: Vec<_> = nodes
+            .iter()
+            .map(|(name, had)| if name == host.as_str() { votes } else { *had })
+            .collect();
+        self.new_file(&votes);
     }
 
     fn expect(&self, votes: u32) {
         let votes = votes.to_string();
         let hosts: Vec<HostName> = self.state().hosts.keys().cloned().collect();
-        let say = |host: &HostName| {
-            self.0.lab.output(host.as_str(), &["corosync-quorumtool", "-e", &votes])
-        };
+
         // One member informs all others.
-        let _ = hosts.iter().find_map(say);
+        let _ = hosts.iter().find_map(|host| {
+            self.0.lab.output(host.as_str(), &["corosync-quorumtool", "-e", &votes])
+        });
     }
 }
 
 impl Hardware for Daemons {
     fn power_on(&mut self, host: &HostName, _at: Timestamp) {
         if let Some(seen) = self.state().hosts.get_mut(host) {
-            (seen.stopping, seen.was_quorate) = (false, false);
+            seen.stopping = false;
+            seen.was_quorate = false;
             seen.config_version = seen.file_version;
         }
         self.have(host, Action::Boot);
@@ -349,10 +366,10 @@ impl Hardware for Daemons {
             }
             QuorumChange::DeviceDaemon(host, false) => lab.stop_device(host.as_str()),
             QuorumChange::Partition(groups) => {
-                let names = |group: &std::collections::BTreeSet<HostName>| {
-                    group.iter().map(|host| host.to_string()).collect()
-                };
-                let groups: Vec<Vec<String>> = groups.iter().map(names).collect();
+                let groups: Vec<Vec<String>> = groups
+                    .iter()
+                    .map(|group| group.iter().map(ToString::to_string).collect())
+                    .collect();
                 lab.part(&groups).expect("a bridge can be made");
             }
             QuorumChange::Heal => lab.heal().expect("cards can be plugged in again"),
@@ -365,7 +382,8 @@ impl Hardware for Daemons {
                 let mut state = self.state();
                 let version = state.cluster.config_version;
                 if let Some(seen) = state.hosts.get_mut(host) {
-                    (seen.config_version, seen.file_version) = (version, version);
+                    seen.config_version = version;
+                    seen.file_version = version;
                 }
                 drop(state);
                 self.write_conf(host.as_str());

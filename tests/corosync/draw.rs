@@ -53,10 +53,11 @@ fn cluster(random: &mut Rng) -> Cluster {
     if votes.iter().sum::<u32>() == 0 {
         votes[0] = 1;
     }
+
     let device = (random.u8(..10) < 4).then(|| device(random, &votes));
     let quorum = flags(random, &votes, device.is_some());
-    let nodes = votes.iter().zip(1..).map(|(votes, number)| (name(number), *votes));
-    Cluster { nodes: nodes.collect(), quorum, device, config_version: 1 }
+    let nodes = votes.iter().zip(1..).map(|(votes, number)| (name(number), *votes)).collect();
+    Cluster { nodes, quorum, device, config_version: 1 }
 }
 
 fn device(random: &mut Rng, votes: &[u32]) -> Device {
@@ -78,6 +79,7 @@ fn flags(random: &mut Rng, votes: &[u32], with_device: bool) -> BTreeMap<String,
             flags.insert(key.to_owned(), value);
         }
     };
+
     one_in(3, "wait_for_all", json!(1));
     // corosync refuses these together with a device; that refusal is tested too, but rarely.
     let rarer = if with_device { 5 } else { 1 };
@@ -85,6 +87,7 @@ fn flags(random: &mut Rng, votes: &[u32], with_device: bool) -> BTreeMap<String,
     one_in(3 * rarer, "auto_tie_breaker", json!(1));
     one_in(6 * rarer, "allow_downscale", json!(1));
     one_in(if votes.len() == 2 { 2 } else { 12 } * rarer, "two_node", json!(1));
+
     let highest = random.bool();
     if flags.contains_key("auto_tie_breaker") && highest {
         flags.insert("auto_tie_breaker_node".into(), json!("highest"));
@@ -133,11 +136,13 @@ impl Drawing<'_> {
             let alone = device.algorithm == "ffsplit" && self.up.len() < half;
             device.votes.is_some() && (alone || !self.server || !self.daemons_off.is_empty())
         });
+
         let down: Vec<String> =
             self.cluster.names().into_iter().filter(|name| !self.up.contains(name)).collect();
         if self.up.is_empty() {
             return self.boot(down);
         }
+
         loop {
             let racing = self.waits_beside_lms();
             match self.random.u8(..20) {
@@ -175,16 +180,16 @@ impl Drawing<'_> {
 
     /// Whether booting hosts may or may not wait for all again, depending on chance.
     fn waits_beside_lms(&self) -> bool {
-        let lms = |device: &Device| device.algorithm == "lms";
-        self.cluster.flag("wait_for_all") && self.cluster.device.as_ref().is_some_and(lms)
+        self.cluster.flag("wait_for_all")
+            && self.cluster.device.as_ref().is_some_and(|device| device.algorithm == "lms")
     }
 
     /// Changes the votes of some hosts, or a key of the quorum section.
     fn reload(&mut self) -> Step {
         let mut votes = self.cluster.votes();
         let mut quorum = BTreeMap::new();
-        let by_half = |device: &Device| device.algorithm == "ffsplit";
-        if self.random.bool() && !self.cluster.device.as_ref().is_some_and(by_half) {
+        let is_ffsplit = |device: &Device| device.algorithm == "ffsplit";
+        if self.random.bool() && !self.cluster.device.as_ref().is_some_and(is_ffsplit) {
             // With several changes, the result would depend on which host announces its own first.
             let first = self.random.usize(..votes.len());
             for (at, votes) in votes.iter_mut().enumerate() {
@@ -203,6 +208,7 @@ impl Drawing<'_> {
             };
             quorum.insert(key.to_owned(), json!(value));
         }
+
         self.cluster.reload(&votes, &quorum);
         Step::Reload(votes, quorum)
     }
@@ -211,8 +217,7 @@ impl Drawing<'_> {
         self.random.choice(self.up.iter()).expect("a host is up").clone()
     }
 
-    fn some_of(&mut self, names: Vec<String>, at_least: usize) -> Vec<String> {
-        let mut names = names;
+    fn some_of(&mut self, mut names: Vec<String>, at_least: usize) -> Vec<String> {
         self.random.shuffle(&mut names);
         let count = self.random.usize(at_least..=names.len());
         names.truncate(count);
@@ -225,12 +230,14 @@ impl Drawing<'_> {
             self.daemons_off.clear();
             return self.have_up();
         }
+
         let all = self.random.bool() || self.waits_beside_lms();
         let mut new = if all { down } else { self.some_of(down, 1) };
         let differ = self.lowered || !self.daemons_off.is_empty();
         if differ && !self.up.is_empty() && !self.waits_beside_lms() {
             new.truncate(1);
         }
+
         self.up.extend(new);
         self.have_up()
     }
@@ -252,6 +259,7 @@ impl Drawing<'_> {
         let mut up: Vec<String> = self.up.iter().cloned().collect();
         self.random.shuffle(&mut up);
         up.truncate(count);
+
         for name in &up {
             self.up.remove(name);
             self.daemons_off.remove(name);

@@ -17,22 +17,33 @@ pub fn all() -> Vec<(String, Cluster, Vec<Step>)> {
 }
 
 fn parse_history(file: &str) -> (String, Cluster, Vec<Step>) {
-    let name = file.lines().next().and_then(|line| line.strip_prefix("# "));
-    let name = name.expect("a history begins with its name").to_owned();
+    let name = file
+        .lines()
+        .next()
+        .and_then(|line| line.strip_prefix("# "))
+        .expect("a history begins with its name")
+        .to_owned();
     let what_if = WhatIf::read(file).unwrap_or_else(|why| panic!("{name}: {why}"));
+
     let cluster = cluster(&what_if.conf);
-    let steps = what_if.history.iter().map(|step| {
-        assert!(step.after.is_none(), "{name}: real corosync takes its own time");
-        self::step(&step.act, &cluster)
-    });
-    let steps = steps.collect();
-    (name, cluster.clone(), steps)
+    let steps = what_if
+        .history
+        .iter()
+        .map(|step| {
+            assert!(step.after.is_none(), "{name}: real corosync takes its own time");
+            self::step(&step.act, &cluster)
+        })
+        .collect();
+    (name, cluster, steps)
 }
 
 fn cluster(conf: &Conf) -> Cluster {
-    let numbers = conf.quorum.numbers().into_iter();
-    let mut quorum: std::collections::BTreeMap<String, Value> =
-        numbers.filter_map(|(key, value)| Some((key.to_owned(), json!(value?)))).collect();
+    let mut quorum: std::collections::BTreeMap<String, Value> = conf
+        .quorum
+        .numbers()
+        .into_iter()
+        .filter_map(|(key, value)| Some((key.to_owned(), json!(value?))))
+        .collect();
     let node = match &conf.quorum.auto_tie_breaker_node {
         None => None,
         Some(TieBreaker::Lowest) => Some("lowest".to_owned()),
@@ -42,6 +53,7 @@ fn cluster(conf: &Conf) -> Cluster {
         }
     };
     quorum.extend(node.map(|node| ("auto_tie_breaker_node".to_owned(), json!(node))));
+
     let device = conf.device.map(|device| Device {
         algorithm: match device.algorithm {
             Algorithm::Ffsplit => "ffsplit",
@@ -57,6 +69,7 @@ fn step(act: &StepAction, cluster: &Cluster) -> Step {
     let names = |hosts: &std::collections::BTreeSet<HostName>| -> Vec<String> {
         hosts.iter().map(|host| host.to_string()).collect()
     };
+
     match act {
         StepAction::Up(hosts) => Step::Up(names(hosts)),
         StepAction::Crash(hosts) => Step::Crash(names(hosts)),
@@ -70,9 +83,12 @@ fn step(act: &StepAction, cluster: &Cluster) -> Step {
         StepAction::Expected { votes, on } => Step::Expected(*votes, on.to_string()),
         StepAction::Reload { nodes, quorum } => {
             let votes = nodes.as_ref().map(|nodes| nodes.iter().map(|node| node.votes).collect());
-            let keys = quorum.numbers().into_iter();
-            let keys = keys.filter_map(|(key, value)| Some((key.to_owned(), json!(value?))));
-            Step::Reload(votes.unwrap_or_else(|| cluster.votes()), keys.collect())
+            let keys = quorum
+                .numbers()
+                .into_iter()
+                .filter_map(|(key, value)| Some((key.to_owned(), json!(value?))))
+                .collect();
+            Step::Reload(votes.unwrap_or_else(|| cluster.votes()), keys)
         }
     }
 }

@@ -75,7 +75,7 @@ pub struct Home {
     halt: Arc<(Mutex<Halt>, Condvar)>,
     told: Arc<Mutex<Vec<EntryView>>>,
     publications: watch::Receiver<Arc<Published>>,
-    asks: mpsc::Sender<Submission>,
+    submissions: mpsc::Sender<Submission>,
     stop: Option<oneshot::Sender<()>>,
     over: Arc<AtomicBool>,
     threads: Vec<JoinHandle<()>>,
@@ -123,17 +123,20 @@ impl Home {
             lab.add(SERVER, SERVER_NUMBER, None)?;
             lab.start_server()?;
         }
+
         let daemons = Daemons::over(lab.handle(), &cluster);
         let world = World::read(&world(&cluster))?.over(Box::new(daemons.clone()));
         let world: SharedWorld = Arc::new(Mutex::new(world));
         for host in plan.on {
             apply_event(&world, Event::Press((*host).into()));
         }
+
         let over = Arc::new(AtomicBool::new(false));
         let mut threads = Vec::new();
         for name in cluster.names() {
             threads.push(firmware(&lab, &name, world.clone(), over.clone())?);
         }
+
         let (hand, handed) = std::sync::mpsc::channel();
         let (stop, stopped) = oneshot::channel();
         let network = lab.network(HERE)?;
@@ -148,11 +151,14 @@ impl Home {
         };
         threads.push(std::thread::spawn(move || {
             setns(network, CloneFlags::CLONE_NEWNET).expect("root may visit a network");
-            let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-            let runtime = runtime.expect("a runtime");
+            let runtime = tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .build()
+                .expect("a runtime");
             tokio::task::LocalSet::new().block_on(&runtime, service.live(hand, stopped));
         }));
-        let (told, publications, asks): Handed =
+
+        let (told, publications, submissions): Handed =
             handed.recv_timeout(LIMIT).map_err(|_| "the service did not begin".to_owned())?;
         let stop = Some(stop);
         Ok(Home {
@@ -162,7 +168,7 @@ impl Home {
             halt,
             told,
             publications,
-            asks,
+            submissions,
             stop,
             over,
             threads,
@@ -175,10 +181,9 @@ impl Home {
     }
 
     /// Sends a request to the service.
-    pub fn ask(&self, ask: Command) {
-        let asking =
-            Submission { command: ask, by: "anna".into(), confirmed: true, reply_to: None };
-        self.asks.blocking_send(asking).expect("the service listens");
+    pub fn ask(&self, command: Command) {
+        let submission = Submission { command, by: "anna".into(), confirmed: true, reply_to: None };
+        self.submissions.blocking_send(submission).expect("the service listens");
     }
 
     pub fn up(&self, hosts: &[&str]) {
@@ -250,18 +255,25 @@ impl Home {
     /// What blocks actions on `host`, as the service says it.
     pub fn holds(&self, host: &str) -> Vec<String> {
         let published = self.publications.borrow();
-        let shown = published.status.hosts.iter().find(|shown| shown.name.as_str() == host);
-        let holds = shown.into_iter().flat_map(|shown| &shown.holds);
-        holds.map(|hold| format!("{}: {}", hold.code, hold.sentence)).collect()
+        published
+            .status
+            .hosts
+            .iter()
+            .find(|shown| shown.name.as_str() == host)
+            .into_iter()
+            .flat_map(|shown| &shown.holds)
+            .map(|hold| format!("{}: {}", hold.code, hold.sentence))
+            .collect()
     }
 
     /// Whether a host stays on because the cluster needs its votes.
     pub fn votes_keep(&self, host: &str) -> bool {
         let published = self.publications.borrow();
-        let mut hosts = published.status.hosts.iter().filter(|shown| shown.name.as_str() == host);
-        hosts.any(|shown| {
-            let reasons = shown.reasons.iter().map(|reason| reason.code.as_str());
-            reasons
+        published.status.hosts.iter().filter(|shown| shown.name.as_str() == host).any(|shown| {
+            shown
+                .reasons
+                .iter()
+                .map(|reason| reason.code.as_str())
                 .chain(shown.holds.iter().map(|hold| hold.code.as_str()))
                 .any(|code| matches!(code, "votes" | "votes_short"))
         })
@@ -278,10 +290,9 @@ impl Home {
         lines.extend(
             world.log().iter().map(|event| (event.at, format!("{}: {}", event.who, event.what))),
         );
+
         lines.sort_by_key(|(at, _)| *at);
-        let lines =
-            lines.iter().map(|(at, line)| format!("{} {line}\n", at.strftime("%H:%M:%S%.3f")));
-        lines.collect()
+        lines.iter().map(|(at, line)| format!("{} {line}\n", at.strftime("%H:%M:%S%.3f"))).collect()
     }
 
     /// Checks that no safety rule was broken, by the simulated cluster's own count.
@@ -349,6 +360,7 @@ fn world(cluster: &Cluster) -> String {
         })
     };
     let hosts: Vec<serde_json::Value> = cluster.nodes.iter().zip(1..).map(host).collect();
+
     let mut world = serde_json::json!({
         "cluster": "lab", "start": "2026-01-05T12:00:00Z", "config_version": 1, "hosts": hosts,
         "storages": [{ "name": "nas", "shared": true, "kind": "nfs" }],
@@ -391,6 +403,7 @@ fn firmware(
         .expect("root may listen on a card");
         setsockopt(&nic, ReceiveTimeout, &TimeVal::milliseconds(FIRMWARE_LOOKS_UP))
             .expect("a socket can be given patience");
+
         let mut frame = [0; FRAME_BYTES];
         while !over.load(Ordering::Relaxed) {
             // A timeout, or a card that is being configured.
@@ -429,19 +442,26 @@ impl Living {
             let still = |halt: &mut Halt| halt.still && halt.awaited.is_empty();
             drop(halt.1.wait_while(now, still).expect("not poisoned"));
         });
-        let serving = serve(self.world.clone(), LOOPBACK, LOOPBACK, clock, Some(log)).await;
-        let serving = serving.expect("loopback is up");
+
+        let serving = serve(self.world.clone(), LOOPBACK, LOOPBACK, clock, Some(log))
+            .await
+            .expect("loopback is up");
         self.host_answers(&clock).await;
+
         let folder = tempfile::tempdir().expect("a folder for the journal");
         let journal = folder.path().join("journal.sqlite");
         let earlier = ScaledClock::new(start - EARLIER, 1.0).expect("real time");
         self.service(&serving, earlier, &journal).turn(Inbox::default()).await;
 
         let service = self.service(&serving, clock, &journal);
-        let (asks, mailbox) = mpsc::channel(8);
-        let (news, policies) = mpsc::channel(1);
+        let (submissions, mailbox) = mpsc::channel(8);
+        let (updates, policies) = mpsc::channel(1);
         let policy = Box::new(self.policy.clone());
-        news.send(PolicyUpdate::Valid { policy, commit: "home".into() }).await.expect("it listens");
+        updates
+            .send(PolicyUpdate::Valid { policy, commit: "home".into() })
+            .await
+            .expect("it listens");
+
         let told = Arc::new(Mutex::new(Vec::new()));
         let mut entries = service.entries().subscribe();
         let telling = told.clone();
@@ -450,7 +470,8 @@ impl Living {
                 telling.lock().expect("not poisoned").push(entry);
             }
         });
-        let _ = hand.send((told, service.published(), asks));
+
+        let _ = hand.send((told, service.published(), submissions));
         let stop = async {
             // A dropped sender also means stop.
             let _ = stopped.await;
@@ -488,12 +509,14 @@ impl Living {
                 Endpoint { node: name.to_string(), has_url: true, fixed: true },
             );
         }
+
         let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };
         let transport = TlsTransport::new(&access).expect("TLS can be set up");
         // Sends by every card, as in a real home.
         let waker = NetworkWaker::new(Vec::new(), |name| Err(format!("no credential {name}")));
         let endpoints = Endpoints { hosts, prefer: vec![HERE.into()], token };
         let backend = PveBackend::new(transport, waker, clock, endpoints);
+
         // A child process started by another thread may hold the lock of the earlier run until its
         // exec.
         let mut store = Err("not opened yet".to_owned());
@@ -502,6 +525,7 @@ impl Living {
             store.is_ok()
         });
         let store = store.expect("the journal opens");
+
         let here = Here::Host(HERE.into());
         Service::new(
             backend,

@@ -131,6 +131,7 @@ impl Lab {
             .stderr(Stdio::piped())
             .spawn()
             .map_err(|why| format!("unshare cannot be run: {why}"))?;
+
         let life = process.stdin.take();
         let id = process.id();
         let said = first_line(&mut process);
@@ -140,6 +141,7 @@ impl Lab {
             let why = String::from_utf8_lossy(&output.stderr).into_owned();
             return Err(format!("namespaces cannot be made here: {}", why.trim()));
         }
+
         let root = Mutex::new(Root { process, life });
         Ok(Lab(Arc::new(LabState { id, root, machines: Mutex::default() })))
     }
@@ -164,6 +166,7 @@ impl Drop for Lab {
         drop(root.life.take());
         let _ = root.process.wait();
         drop(root);
+
         let mut machines =
             self.0.machines.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         for machine in machines.values_mut() {
@@ -201,8 +204,11 @@ impl LabState {
     }
 
     fn script(&self, script: &str) -> Result<(), String> {
-        let output = self.inside().args(["sh", "-ec", script]).output();
-        let output = output.map_err(|why| format!("nsenter cannot be run: {why}"))?;
+        let output = self
+            .inside()
+            .args(["sh", "-ec", script])
+            .output()
+            .map_err(|why| format!("nsenter cannot be run: {why}"))?;
         if output.status.success() {
             return Ok(());
         }
@@ -215,6 +221,7 @@ impl LabState {
         for folder in ["etc", "lib", "log"] {
             fs::create_dir_all(self.file(name, folder)).map_err(|why| why.to_string())?;
         }
+
         let mut holder = self
             .inside()
             .args(["unshare", "--net", "sh", "-ec", "ip link set lo up; echo $$; exec sleep inf"])
@@ -224,6 +231,7 @@ impl LabState {
         let nic: u32 = first_line(&mut holder)
             .and_then(|line| line.parse().ok())
             .ok_or("a network namespace could not be made")?;
+
         let address = mac.map(|mac| format!("address {mac}")).unwrap_or_default();
         self.script(&format!(
             "ip link add ring-{number} type veth peer name ring0 {address} netns {nic}
@@ -231,6 +239,7 @@ impl LabState {
              ip link set ring-{number} master ring up
              ip link set back-{number} master backstage up"
         ))?;
+
         let machine = Machine { number, nic, _holder: holder, corosync: None, device: None };
         self.machines().insert(name.to_owned(), machine);
         self.link_down(name)
@@ -287,6 +296,7 @@ impl LabState {
     pub fn boot(&self, name: &str) -> Result<(), String> {
         self.link_up(name)?;
         let (_, nic) = self.nic(name);
+
         // The tools use /run and /dev/shm, so each machine has its own; the files under `lib` are
         // kept for its next boot.
         let script = format!(
@@ -299,6 +309,7 @@ impl LabState {
              echo $$; exec corosync -f >>/var/log/corosync/output 2>&1"
         );
         let daemon = self.daemon(nic, &script)?;
+
         let mut machines = self.machines();
         let machine = machines.get_mut(name).expect("it was there above");
         machine.corosync = Some(daemon);
@@ -316,6 +327,7 @@ impl LabState {
             .stderr(Stdio::null())
             .spawn()
             .map_err(|why| why.to_string())?;
+
         match first_line(&mut process).and_then(|line| line.parse().ok()) {
             Some(id) => Ok(Daemon { id, process }),
             None => {
@@ -330,6 +342,7 @@ impl LabState {
         let mut machines = self.machines();
         let machine = machines.get_mut(name).expect("the test names machines it added");
         let Some(corosync) = &machine.corosync else { return Ok(()) };
+
         let into = corosync.id.to_string();
         let mut process = self
             .inside()
@@ -339,6 +352,7 @@ impl LabState {
             .stderr(Stdio::null())
             .spawn()
             .map_err(|why| why.to_string())?;
+
         if let Some(id) = first_line(&mut process).and_then(|line| line.parse().ok()) {
             machine.device = Some(Daemon { id, process });
         } else {
@@ -392,6 +406,7 @@ impl LabState {
         if daemon.process.try_wait().ok().flatten().is_some() {
             return;
         }
+
         tell(signal);
         if !until(STOPS_WITHIN, || !matches!(daemon.process.try_wait(), Ok(None))) {
             let id = daemon.id.to_string();
@@ -430,6 +445,7 @@ impl LabState {
             }
             daemon.id.to_string()
         };
+
         let mut command = self.inside();
         command.args(["nsenter", "--target", &id, "--mount", "--net", "--uts", "--"]).args(words);
         Some(command)
@@ -478,8 +494,11 @@ impl LabState {
     /// Reconnects all groups.
     pub fn heal(&self) -> Result<(), String> {
         let numbers: Vec<u32> = self.machines().values().map(|machine| machine.number).collect();
-        let line = |number: &u32| format!("ip link set ring-{number} master ring\n");
-        self.script(&numbers.iter().map(line).collect::<String>())
+        let script: String = numbers
+            .iter()
+            .map(|number| format!("ip link set ring-{number} master ring\n"))
+            .collect();
+        self.script(&script)
     }
 }
 

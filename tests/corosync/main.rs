@@ -43,6 +43,7 @@ fn main() -> ExitCode {
     arguments.test_threads.get_or_insert(SIDE_BY_SIDE);
     let seed = setting("SPOT_COROSYNC_SEED").unwrap_or(SEED);
     let clusters = setting("SPOT_COROSYNC_CLUSTERS").unwrap_or(CLUSTERS);
+
     let figures = Arc::new(Mutex::new(Figures::default()));
     let walk = |name: String, cluster: Cluster, history: Vec<Step>| {
         let figures = figures.clone();
@@ -60,17 +61,19 @@ fn main() -> ExitCode {
         let story = *story;
         Trial::test(*name, move || story().map_err(Failed::from))
     };
+
     let trials: Vec<Trial> = match setting("SPOT_COROSYNC_HISTORIES") {
-        Some(_) => {
-            let all = histories::all().into_iter();
-            all.map(|(name, cluster, steps)| walk(name, cluster, steps)).collect()
-        }
+        Some(_) => histories::all()
+            .into_iter()
+            .map(|(name, cluster, steps)| walk(name, cluster, steps))
+            .collect(),
         None => stories::ALL.iter().map(story).chain((0..clusters).map(drawn)).collect(),
     };
     let asked_for = ["SPOT_COROSYNC_CLUSTERS", "SPOT_COROSYNC_HISTORIES"].map(setting) != [None; 2];
     let trials =
         sample::of(&arguments, trials, |_, name| asked_for || name.starts_with("cluster 0 "));
     let trials = sample::unless_missing(able().err().as_deref(), trials);
+
     let conclusion = libtest_mimic::run(&arguments, trials);
     let figures = figures.lock().expect("counting does not panic");
     if figures.clusters > 0 {

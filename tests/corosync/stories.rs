@@ -64,9 +64,11 @@ fn three_one_one() -> Result<(), String> {
     home.wait("host3 is awake", || home.is_up("host3", 2))?;
     home.up(&["host2"]);
     home.wait("host2 is awake too", || home.is_up("host2", 3) && home.is_up("host1", 3))?;
+
     home.down(&["host3", "host2"]);
     home.wait("both rest", || off(&home, "host2") && off(&home, "host3"))?;
     home.wait("host1 is alone", || home.is_up("host1", 1))?;
+
     home.up(&["host3"]);
     home.wait("host3 is back", || home.is_up("host3", 2) && home.is_up("host1", 2))?;
     home.stayed_quorate()
@@ -76,9 +78,11 @@ fn pair() -> Result<(), String> {
     let home = Home::open(&DEVICE)?;
     home.up(&["host2"]);
     home.wait("host2 is awake", || home.is_up("host2", 2) && home.is_up("host1", 2))?;
+
     home.down(&["host2"]);
     home.wait("host2 rests", || off(&home, "host2"))?;
     home.wait("host1 is alone with the device", || home.is_up("host1", 1))?;
+
     home.up(&["host2"]);
     home.wait("host2 is back", || home.is_up("host2", 2) && home.is_up("host1", 2))?;
     home.stayed_quorate()
@@ -88,6 +92,7 @@ fn equals() -> Result<(), String> {
     let home = Home::open(&EQUALS)?;
     home.up(&["host2", "host3"]);
     home.wait("all are awake", || home.is_up("host3", 3) && home.is_up("host2", 3))?;
+
     home.down(&["host2", "host3"]);
     let one_rests = || off(&home, "host2") != off(&home, "host3");
     home.wait("one of them rests", one_rests)?;
@@ -102,16 +107,19 @@ fn turns() -> Result<(), String> {
     let home = Home::open(&EQUALS)?;
     let release = |host: &str| home.ask(Command::Release { host: host.into() });
     home.wait("host2 is the voter", || home.was_told("kept on for the quorum: host2"))?;
+
     // This ends its lease since the first look, with which it would keep the vote.
     home.down(&["host2"]);
     home.wait("host2 is sent off", || home.was_told("switches host2 off"))?;
     home.wait("host2 is on for its votes", || home.votes_keep("host2"))?;
+
     release("host2");
     home.up_for(&["host3"], 3 * 3_600);
     home.wait("host3 has taken the vote", || home.votes_keep("host3"))?;
     home.down(&["host2"]);
     home.wait("host2 rests", || off(&home, "host2"))?;
     home.wait("two are left", || home.is_up("host1", 2) && home.is_up("host3", 2))?;
+
     release("host2");
     home.down(&["host3"]);
     home.wait("host2 is woken, and host3 rests", || off(&home, "host3"))?;
@@ -124,16 +132,19 @@ fn device_dies() -> Result<(), String> {
     let home = Home::open(&DEVICE)?;
     home.up(&["host2"]);
     home.wait("host2 is awake", || home.is_up("host2", 2) && home.is_up("host1", 2))?;
+
     // Both members have reported a QDevice that votes. The service stands still until they have
     // noticed that it is dead, however busy this machine is.
     let reported = home.stand_still_after(&["GET /nodes/host1/report", "GET /nodes/host2/report"]);
     home.down(&["host2"]);
     home.wait("its evidence is asked for", || reported.reached())?;
+
     home.daemons.device_server(false);
     let silent = |host| home.daemons.device_votes(host) == Some(0);
     home.wait("the members miss its vote", || silent("host1") && silent("host2"))?;
     drop(reported);
     home.wait("host2 is on for its votes", || home.votes_keep("host2"))?;
+
     home.daemons.device_server(true);
     home.wait("host2 rests once the device votes again", || off(&home, "host2"))?;
     home.wait("host1 is alone with the device", || home.is_up("host1", 1))?;
@@ -144,6 +155,7 @@ fn killed_beside() -> Result<(), String> {
     let home = Home::open(&Plan { on: &["host1", "host2"], ..REFERENCE })?;
     home.up(&["host3"]);
     home.wait("all are awake", || home.is_up("host3", 3) && home.is_up("host1", 3))?;
+
     home.down(&["host3"]);
     home.wait("host3 is asked to stop", || home.times_asked("POST /nodes/host3/status") > 0)?;
     home.apply_event(Event::Cut("host2".into()));
@@ -155,6 +167,7 @@ fn killed_beside() -> Result<(), String> {
 fn lowered() -> Result<(), String> {
     let home = Home::open(&Plan { on: &["host1", "host3"], ..EQUALS })?;
     home.wait("two are up", || home.is_up("host1", 2) && home.is_up("host3", 2))?;
+
     home.apply_event(Event::ExpectedVotes(2));
     home.down(&["host3"]);
     home.wait("host3 is held", || home.votes_keep("host3") || !home.holds("host3").is_empty())?;
@@ -167,11 +180,13 @@ fn lowered() -> Result<(), String> {
 fn raised() -> Result<(), String> {
     let home = Home::open(&Plan { on: &["host1", "host2"], ..REFERENCE })?;
     home.wait("two are up", || home.is_up("host1", 2) && home.is_up("host2", 2))?;
+
     home.apply_event(Event::RaiseConfig(true));
     home.wait("it is told", || home.was_told("config_version 2"))?;
     home.up(&["host3"]);
     home.wait("host3 was thrown out", || home.phase("host3") == Phase::Up)?;
     home.wait("two are left", || home.is_up("host1", 2) && home.is_up("host2", 2))?;
+
     home.down(&["host2"]);
     home.wait("host2 is held", || !home.holds("host2").is_empty())?;
     home.stayed_quorate()
@@ -181,9 +196,11 @@ fn raised() -> Result<(), String> {
 fn rescue() -> Result<(), String> {
     let home = Home::open(&EQUALS)?;
     home.wait("two are up", || home.is_up("host1", 2) && home.is_up("host2", 2))?;
+
     home.apply_event(Event::Cut("host2".into()));
     home.wait("host1 has lost its quorum", || home.daemons.company("host1").is_none())?;
     home.wait("host3 came to its rescue", || home.is_up("host1", 2) && home.is_up("host3", 2))?;
+
     home.daemons.forgive();
     home.down(&["host3"]);
     home.wait("host3 is on for its votes", || home.votes_keep("host3"))?;

@@ -75,6 +75,7 @@ impl Walk {
             lab.add(SERVER, SERVER_NUMBER, None).map_err(Cut::Broken)?;
             lab.start_server().map_err(Cut::Broken)?;
         }
+
         let walk = Walk {
             lab,
             cluster: cluster.clone(),
@@ -157,6 +158,7 @@ impl Walk {
                 }
             }
         }
+
         self.settle()
     }
 
@@ -164,6 +166,7 @@ impl Walk {
         let wanted: BTreeSet<String> = names.iter().cloned().collect();
         let gone: Vec<String> = self.up.difference(&wanted).cloned().collect();
         let new: Vec<String> = wanted.difference(&self.up).cloned().collect();
+
         std::thread::scope(|scope| {
             let stops: Vec<_> =
                 gone.iter().map(|name| scope.spawn(|| self.lab.stop(name))).collect();
@@ -174,6 +177,7 @@ impl Walk {
             self.daemons_off.remove(name);
         }
         self.up = wanted;
+
         if let Some(groups) = &mut self.groups {
             // New hosts join the part with the first name of the first list.
             for group in groups.iter_mut() {
@@ -185,6 +189,7 @@ impl Walk {
             let groups = groups.clone();
             self.lab.part(&groups).map_err(Cut::Broken)?;
         }
+
         for name in &new {
             self.lab.boot(name).map_err(Cut::Broken)?;
         }
@@ -204,8 +209,11 @@ impl Walk {
             .groups
             .as_ref()
             .and_then(|groups| groups.iter().find(|group| group.contains(name)));
-        let with = |other: &&String| side.is_none_or(|group| group.contains(other));
-        self.up.iter().filter(with).map(HostName::new).collect()
+        self.up
+            .iter()
+            .filter(|other| side.is_none_or(|group| group.contains(other)))
+            .map(HostName::new)
+            .collect()
     }
 
     fn settle(&mut self) -> Result<Views, Cut> {
@@ -216,6 +224,7 @@ impl Walk {
         } else {
             STILL
         };
+
         let began = now();
         let mut since = now();
         let mut last: Result<Views, String> = Err("no host was asked yet".into());
@@ -230,6 +239,7 @@ impl Walk {
             }
             pause(LOOK_EVERY);
         }
+
         Err(Cut::Unsettled(last.err().unwrap_or_else(|| "it went on changing".into())))
     }
 
@@ -263,6 +273,7 @@ impl Walk {
             }) {
                 return Err(format!("rings {} and {} differ", other.ring, view.ring));
             }
+
             self.device_settled(name)?;
             views.insert(name.clone(), view);
         }
@@ -284,9 +295,12 @@ impl Walk {
         if !self.lab.device_runs(name) {
             return DeviceLink::NoDaemon;
         }
-        let shown = self.lab.output(name, &["timeout", "5", "corosync-qdevice-tool", "-s"]);
-        let shown = shown.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-        let shown = shown.unwrap_or_default();
+
+        let shown = self
+            .lab
+            .output(name, &["timeout", "5", "corosync-qdevice-tool", "-s"])
+            .map(|output| String::from_utf8_lossy(&output.stdout).into_owned())
+            .unwrap_or_default();
         match shown.lines().find_map(|line| line.trim().strip_prefix("State:")).map(str::trim) {
             Some("Connected") => DeviceLink::Connected,
             Some(state) => DeviceLink::NotConnected(state.to_owned()),

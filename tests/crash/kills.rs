@@ -197,6 +197,7 @@ impl Lab {
         write("world.yaml", &format!("{COMMON}{world}"));
         std::fs::create_dir(folder.path().join("policies")).expect("made");
         write("policies/home.yaml", policy);
+
         let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
         let began = now();
         let config = cluster.config();
@@ -227,16 +228,17 @@ impl Lab {
             let journal = Connection::open_with_flags(self.journal(), flags)?;
             journal.query_row("PRAGMA integrity_check(1)", [], |row| row.get(0))
         };
+
         // Killed before the journal was created.
         if !self.journal().exists() {
             return None;
         }
+
         match look() {
-            Ok(verdict) if verdict == "ok" => {
-                let replayed =
-                    Journal::read_only(&self.journal()).and_then(|journal| journal.replay());
-                replayed.err().map(|fault| fault.sentence())
-            }
+            Ok(verdict) if verdict == "ok" => Journal::read_only(&self.journal())
+                .and_then(|journal| journal.replay())
+                .err()
+                .map(|fault| fault.sentence()),
             Ok(verdict) => Some(verdict),
             Err(fault) => Some(fault.to_string()),
         }
@@ -266,24 +268,32 @@ fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
             assert!(lives(&mut service, LIMIT, started), "{}", service.seen.join("\n"));
         }
         lives(&mut service, life, "\0");
+
         killed(service);
         figures.kills += 1;
         figures.journal_errors.extend(lab.journal_error());
     }
+
     let last_life = lab.instant();
     let mut service = lab.service();
     lives(&mut service, LAST_LIFE, "\0");
     let (said, took) = stopped(service);
     assert!(took < LEAVES_WITHIN, "it left after {took:?}: {said}");
+
     figures.journal_errors.extend(lab.journal_error());
-    let ledger = Journal::read_only(&lab.journal()).and_then(|journal| journal.replay());
-    let ledger = ledger.expect("the journal can be read");
+    let ledger = Journal::read_only(&lab.journal())
+        .and_then(|journal| journal.replay())
+        .expect("the journal can be read");
+
     let (told, _) = stopped(lab.cluster.process);
     let seen: serde_json::Value = serde_json::from_str(told.lines().last().expect("a last line"))
         .expect("what the world saw");
     let list = |key: &str| {
-        let list = seen[key].as_array().expect("a list").iter();
-        list.map(|sentence| sentence.as_str().expect("a sentence").to_owned())
+        seen[key]
+            .as_array()
+            .expect("a list")
+            .iter()
+            .map(|sentence| sentence.as_str().expect("a sentence").to_owned())
             .collect::<Vec<String>>()
     };
     figures.promises_broken.extend(list("promises_broken"));
@@ -292,6 +302,7 @@ fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
     figures.wakes += count("wakes");
     figures.power_offs += count("power_offs");
     assert!(count("wakes") > 0, "it was never in the middle of anything");
+
     let unanswered: Vec<String> = ledger
         .in_flight()
         // Requests of earlier runs are looked up first, which may take longer than this run lasted.

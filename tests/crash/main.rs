@@ -65,6 +65,7 @@ const TIMED_TO_THE_SECOND: [&str; 6] = [
 
 fn main() {
     let arguments = Arguments::from_args();
+
     let trial = |file: File| {
         if STORIES.contains(&file.name.as_str()) {
             Trial::test(file.name.clone(), move || {
@@ -76,14 +77,16 @@ fn main() {
             })
         }
     };
-    let files = files::all().into_iter().filter(|file| !file.pending);
-    let mut trials: Vec<Trial> = files.map(trial).collect();
-    let seeds = |(home, storms): (&'static str, usize)| {
+    let mut trials: Vec<Trial> =
+        files::all().into_iter().filter(|file| !file.pending).map(trial).collect();
+
+    let seeds = STORMS.into_iter().flat_map(|(home, storms)| {
         (1..).filter(move |seed| storm::shape(*seed) == home).take(storms)
-    };
-    trials.extend(STORMS.into_iter().flat_map(seeds).map(|seed| {
+    });
+    trials.extend(seeds.map(|seed| {
         Trial::test(format!("a storm of seed {seed}"), move || survives_stops_in_a_storm(seed))
     }));
+
     let figures = Arc::new(Mutex::new(None));
     let noted = figures.clone();
     trials.push(Trial::test("the real process is killed at any moment", move || {
@@ -99,6 +102,7 @@ fn main() {
         *noted.lock().expect("counting does not panic") = Some(found);
         verdict
     }));
+
     let trials = sample::of(&arguments, trials, |_, name| name.starts_with("the real process"));
     let conclusion = libtest_mimic::run(&arguments, trials);
     ClaimCounts::print_total();
@@ -126,6 +130,7 @@ fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
     if !faults.is_empty() {
         return Err(faults.join("\n").into());
     }
+
     played.claims.add_to_total();
     Ok(played)
 }
@@ -137,6 +142,7 @@ fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     if !is_chosen_for_a_stop(&file.name) {
         return Ok(());
     }
+
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORY).max(1);
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
@@ -147,6 +153,7 @@ fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     let first = file.name.len() % stops.len().max(1);
     stops.rotate_left(first);
     stops.truncate(usize::try_from(setting("SPOT_CRASH_STOPS").unwrap_or(1))?);
+
     for ((request, words, _), stop) in stops {
         let (played, verdicts) = home::play_story(&story, pace, Some(Halt { request, stop }));
         let timed = TIMED_TO_THE_SECOND.contains(&file.name.as_str());
@@ -174,9 +181,11 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORM).max(1);
     let places = [Stop::Unasked, Stop::Unanswered, Stop::Unmeant].iter().cycle();
+
     for ((request, words, first), stop) in worth.into_iter().step_by(step).zip(places) {
         let stop = if *stop == Stop::Unmeant && !first { Stop::Unasked } else { *stop };
         let played = drawn.play(&drawn.rows, Some(Halt { request, stop }));
+
         let told = |fault: String| {
             let log = played.log();
             format!("stopped at request {request} ({words}), {stop:?}: {fault}\n{log}")
@@ -194,6 +203,7 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
 fn survives_every_stop(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
     let undisturbed = play_undisturbed(&story, pace)?;
+
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
         for stop in [Stop::Unmeant, Stop::Unasked, Stop::Unanswered] {
@@ -207,6 +217,7 @@ fn survives_every_stop(file: &File, pace: Pace) -> Result<(), Failed> {
             }
         }
     }
+
     if faults.is_empty() { Ok(()) } else { Err(faults.join("\n").into()) }
 }
 
@@ -235,6 +246,7 @@ fn same_end(undisturbed: &Played, played: &Played) -> Result<(), String> {
         let difference = log::difference(&undisturbed.end, &played.end);
         return Err(format!("the world ends otherwise {difference}\n{}", played.log()));
     }
+
     let before = posts(undisturbed);
     for (post, times) in posts(played) {
         let allowed = before.get(&post).copied().unwrap_or(0);

@@ -11,15 +11,19 @@ fn packages(kinds: &str) -> BTreeSet<String> {
         .output()
         .expect("Cargo can be started");
     assert!(tree.status.success(), "{}", String::from_utf8_lossy(&tree.stderr));
-    let lines = String::from_utf8_lossy(&tree.stdout);
-    lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+
+    String::from_utf8_lossy(&tree.stdout)
+        .lines()
+        .map(|line| line.trim_end_matches(" (*)").to_owned())
+        .collect()
 }
 
 #[test]
 fn the_tests_give_no_dependency_of_the_program_other_features() {
     let for_the_program = packages("normal,build");
     let for_the_tests = packages("normal,build,dev");
-    let built_twice = Vec::from_iter(for_the_program.difference(&for_the_tests));
+
+    let built_twice: Vec<_> = for_the_program.difference(&for_the_tests).collect();
     assert!(
         built_twice.is_empty(),
         "a development dependency changes the features of {built_twice:#?}; \

@@ -16,14 +16,17 @@ pub fn policy(text: &str) {
     let at_any_time = read(&files);
     let reading = read_from(&files, instant());
     assert!(at_any_time.policy.is_some() || reading.policy.is_none(), "looking ahead adds faults");
+
     let errors = reading.faults.iter().filter(|fault| {
         assert!(text.get(fault.span.clone()).is_some(), "a fault points beside the text");
         assert!(fault.line >= 1 && fault.column >= 1 && !fault.message.is_empty());
         fault.severity == spot_policy::text::Severity::Error
     });
     assert_eq!(errors.count() > 0, reading.policy.is_none(), "errors and nothing else refuse");
+
     let drawn = render(&reading.faults, &files);
     assert!(drawn.is_empty() == reading.faults.is_empty());
+
     if let Some(policy) = reading.policy {
         for host in policy.hosts().keys() {
             let now = instant();
@@ -44,6 +47,7 @@ pub fn cron(text: &str) {
         Ok(crontab) => {
             assert!(crontab.times_in_day() >= 1);
             assert!(crontab.first_in_day() <= crontab.last_in_day());
+
             let Ok(window) = Window::parse(text, "1h", "America/Santiago") else { return };
             let now = instant();
             if let Some(open) = window.open_at(now) {
@@ -62,6 +66,7 @@ pub fn scalars(text: &str) {
     let said = |fault: scalars::ValueError| {
         assert!(!fault.message.is_empty() && !fault.help.is_empty());
     };
+
     if let Err(fault) = scalars::duration(text) {
         said(fault);
     }

@@ -35,6 +35,7 @@ pub fn body(bytes: &[u8]) {
     fn refused<R>(read: Result<R, String>) {
         assert!(read.err().is_none_or(|why| !why.is_empty() && shown(&why)));
     }
+
     refused(wire::cluster_status(bytes));
     refused(wire::resources(bytes));
     refused(wire::tasks(bytes));
@@ -98,12 +99,14 @@ pub fn reply(status: u16, reason: &str, body: &[u8]) {
     let host = "host1".into();
     let path = "/nodes/pve1/status".to_owned();
     let limit = Duration::from_secs(5);
+
     let read = at_once(client.get(&host, path.clone(), &[], limit, wire::word));
     if let Err(trouble) = &read {
         let sentence = trouble.to_string();
         assert!(!sentence.is_empty() && shown(&sentence));
     }
     assert!(status == 200 || read.is_err());
+
     match at_once(client.post(&host, path, Vec::new())) {
         RequestResult::Accepted { .. } => assert_eq!(status, 200),
         RequestResult::Refused { sentence } => {
@@ -126,9 +129,11 @@ pub fn packet(frame: &[u8]) {
         /// A copy that is replaced once a frame has woken a host.
         static WORLD: RefCell<World> = RefCell::new(ASLEEP.with(World::clone));
     }
+
     let sleeping = [0xa8, 0xa1, 0x59, 0, 0, 3];
     let magic: Vec<u8> = [0xff; 6].into_iter().chain(sleeping.repeat(16)).collect();
     let meant = frame.windows(magic.len()).any(|window| window == magic);
+
     let woken = WORLD.with_borrow_mut(|world| !world.magic_packet(frame).is_empty());
     assert_eq!(woken, meant);
     if woken {
@@ -144,6 +149,7 @@ pub fn control(line: &[u8]) {
     };
     let written = serde_json::to_vec(&sent).expect("what was read can be written");
     assert_eq!(serde_json::from_slice::<ClientEnvelope>(&written).expect("and read again"), sent);
+
     if let ClientMessage::Query(Query::Agenda { days, from }) = sent.what {
         const POLICY: &str = "hosts: { host1: { tier: high } }\npolicies:\n\
             - { name: often, hosts: [host1], run: [{ from: '*/5 * * * *', for: 1m }] }\n";
@@ -158,21 +164,24 @@ pub fn control(line: &[u8]) {
 /// action.
 pub fn web(bytes: &[u8]) {
     const ROOM: usize = 1 << 20;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
-    let runtime = runtime.expect("a runtime");
+
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
     let answer = tokio::task::LocalSet::new().block_on(&runtime, async {
-        let (web, mut asks) = page();
+        let (web, mut submissions) = page();
         let (mut browser, line) = tokio::io::duplex(ROOM);
         browser.write_all(bytes).await.expect("there is room");
         browser.shutdown().await.expect("it has said all");
+
         let mut answer = Vec::new();
         let from = std::net::Ipv4Addr::LOCALHOST.into();
         let ((), read) =
             tokio::join!(web.serve_connection(line, from), browser.read_to_end(&mut answer));
         read.expect("a line in memory does not break");
-        assert!(asks.try_recv().is_err(), "a command was accepted without the password");
+        assert!(submissions.try_recv().is_err(), "a command was accepted without the password");
         answer
     });
+
     assert!(answer.is_empty() || answer.starts_with(b"HTTP/1."));
 }
 
@@ -182,7 +191,8 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
     let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
     let status = service_state.blank_status(now);
     let published = Arc::new(Published::unplanned(status));
-    let (mailbox, asks) = mpsc::channel(4);
+
+    let (mailbox, submissions) = mpsc::channel(4);
     let feed = ServiceFeed {
         mailbox,
         // The sender is dropped, so the endless event stream ends at once.
@@ -191,12 +201,13 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
         process_counters: Arc::new(ProcessCounters::default),
     };
+
     let password = Some(spot_pve::Secret::new("correct horse battery"));
     let names = vec!["spot.example.org".into()];
     let zone = TimeZone::UTC;
     let private = false;
     let proxies = Vec::new();
-    (Web::new(feed, WebSettings { password, names, private, proxies, zone }), asks)
+    (Web::new(feed, WebSettings { password, names, private, proxies, zone }), submissions)
 }
 
 /// Rows of a journal, one per line. Each is refused, or accepted by the ledger, which can still be
@@ -211,6 +222,7 @@ pub fn rows(text: &str) {
             assert!(!fault.to_string().is_empty());
         }
     }
+
     let written = serde_json::to_string(&ledger).expect("a ledger is always JSON");
     let read: Ledger = serde_json::from_str(&written).expect("and read again");
     assert_eq!(read, ledger);

@@ -209,7 +209,8 @@ impl Setup {
 
     fn policy(&self) -> String {
         let lease = if self.host2 == Host2::DueToSleep { "11m" } else { "4h" };
-        let (mac, wake) = (Mac(SLEEPER_MAC), self.wake);
+        let mac = Mac(SLEEPER_MAC);
+        let wake = self.wake;
         format!(
             "
 timezone: UTC

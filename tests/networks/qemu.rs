@@ -40,8 +40,9 @@ pub struct Report {
 
 impl Report {
     pub fn result_of(&self, case: Case) -> Result<(), String> {
-        let result = self.results.get(&case.name()).cloned();
-        result
+        self.results
+            .get(&case.name())
+            .cloned()
             .unwrap_or_else(|| Err(format!("no result from QEMU; its console:\n{}", self.console)))
     }
 }

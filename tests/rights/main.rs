@@ -45,6 +45,7 @@ fn main() {
             trials.push(Trial::test(name, move || without(&path, &privilege)));
         }
     }
+
     let trials = sample::of(&arguments, trials, |_, name| !name.starts_with("without "));
     libtest_mimic::run(&arguments, trials).exit();
 }
@@ -81,6 +82,7 @@ fn played(granted: &Granted, lasts: Duration) -> Result<Played, Failed> {
     world["tokens"] = json!([{ "id": TOKEN, "secret": "s3cret", "rights": { "by": granted } }]);
     let world = World::read(&serde_yaml::to_string(&world)?)?;
     let policy = story::policy(&file("policy.yaml"));
+
     Ok(home::play(
         home::Home {
             name: "rights".into(),
@@ -103,9 +105,11 @@ fn ensure(fact: bool, otherwise: impl FnOnce() -> String) -> Result<(), Failed> 
 
 fn enough_for_a_day() -> Result<(), Failed> {
     let played = day(&granted())?;
+
     played.kept_its_promises()?;
     let log = played.log();
     ensure(!log.contains("lacks"), || log.clone())?;
+
     let tally = &played.tally;
     let done = [
         tally.wakes,
@@ -125,14 +129,17 @@ fn without(path: &str, privilege: &str) -> Result<(), Failed> {
     if let Some(privileges) = less.get_mut(path) {
         privileges.remove(privilege);
     }
+
     let played = played(&less, MORNING)?;
     played.kept_its_promises()?;
+
     let told = played.holds().into_iter().find(|(sentence, _)| {
         sentence.contains(&format!("lacks {privilege} on ")) || sentence.contains(privilege)
     });
     let Some((sentence, remedy)) = told else {
         return Err(format!("{:?}\n{}", played.holds(), played.log()).into());
     };
+
     // A right granted at the top is reported at the path that needs it.
     let named = match (path, privilege) {
         ("/", "Datastore.Audit") => "/storage",
@@ -140,6 +147,7 @@ fn without(path: &str, privilege: &str) -> Result<(), Failed> {
         _ => path,
     };
     ensure(sentence.contains(&format!("{privilege} on {named}")), || sentence.clone())?;
+
     let whole = format!("{sentence}: {remedy}");
     for part in [format!("pveum acl modify {named} --roles Spot"), format!("--tokens '{TOKEN}'")] {
         ensure(whole.contains(&part), || whole.clone())?;
@@ -154,6 +162,7 @@ fn a_low_host_is_refused() -> Result<(), Failed> {
     let granted = granted();
     world["tokens"] = json!([{ "id": TOKEN, "secret": "s3cret", "rights": { "by": granted } }]);
     let mut world = World::read(&serde_yaml::to_string(&world)?)?;
+
     let mut ask = |node: &str| {
         let request = spot_sim::ApiRequest {
             method: "POST".into(),
@@ -179,7 +188,9 @@ fn a_read_only_token() -> Result<(), Failed> {
             looks.entry(path.into()).or_default().extend(privileges.map(str::to_owned));
         }
     }
+
     let played = played(&looks, MORNING)?;
+
     played.kept_its_promises()?;
     let tally = &played.tally;
     let done =
@@ -193,7 +204,9 @@ fn a_read_only_token() -> Result<(), Failed> {
 fn an_entry_that_hides_a_guest() -> Result<(), Failed> {
     let mut hidden = granted();
     hidden.insert("/vms/301".into(), ["VM.PowerMgmt".to_owned()].into());
+
     let played = played(&hidden, MORNING)?;
+
     played.kept_its_promises()?;
     let power_off = spot_model::request::Request::PowerOff { host: "host3".into() }.to_string();
     ensure(played.asked.iter().all(|asked| asked.words != power_off), || played.log())?;
@@ -208,6 +221,7 @@ fn an_entry_that_hides_a_guest() -> Result<(), Failed> {
 fn the_command_grants_the_table() -> Result<(), Failed> {
     let printed = rights(&["--hibernate", "nas", "host2", "host3"])?;
     let printed: BTreeSet<&str> = printed.lines().collect();
+
     let mut expected: BTreeSet<String> = BTreeSet::from([
         "pveum user add spot@pve".to_owned(),
         "pveum user token add spot@pve spot --privsep 1".to_owned(),
@@ -218,13 +232,16 @@ fn the_command_grants_the_table() -> Result<(), Failed> {
             expected.insert(format!("pveum acl modify {path} --roles {} {who}", role.name));
         }
     }
+
     let expected: BTreeSet<&str> = expected.iter().map(String::as_str).collect();
     ensure(printed == expected, || format!("{printed:#?}\n{expected:#?}"))
 }
 
 fn rights(words: &[&str]) -> Result<String, Failed> {
-    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_spot"));
-    let output = command.arg("rights").args(words).output()?;
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_spot"))
+        .arg("rights")
+        .args(words)
+        .output()?;
     ensure(output.status.success(), || String::from_utf8_lossy(&output.stderr).into_owned())?;
     Ok(String::from_utf8(output.stdout)?)
 }
@@ -233,6 +250,7 @@ fn rights(words: &[&str]) -> Result<String, Failed> {
 /// calls that `spot rights` prints. For an account of another person it makes none.
 fn the_script_does_what_is_printed() -> Result<(), Failed> {
     use std::os::unix::fs::PermissionsExt;
+
     let folder = tempfile::tempdir()?;
     let pveum = folder.path().join("pveum");
     let text = "#!/bin/sh\ncase \"$*\" in\n\
@@ -242,6 +260,7 @@ fn the_script_does_what_is_printed() -> Result<(), Failed> {
                 *) echo \"pveum $*\" >>asked ;;\nesac\n";
     std::fs::write(&pveum, text)?;
     std::fs::set_permissions(&pveum, std::fs::Permissions::from_mode(0o755))?;
+
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy/rights.sh");
     let run = |more: &[&str]| {
         std::process::Command::new("sh")
@@ -252,6 +271,7 @@ fn the_script_does_what_is_printed() -> Result<(), Failed> {
             .env("PATH", format!("{}:/usr/bin:/bin", folder.path().display()))
             .output()
     };
+
     let refused = run(&["--user", "ada@pve"])?;
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
     ensure(refused.status.code() == Some(2) && said.contains("a person's account"), || said)?;

@@ -47,6 +47,7 @@ fn in_words(code: &str, name: &str) -> Option<String> {
     let Some((unit, number)) = value.trim_end_matches(')').split_once('(') else {
         return Some(value.to_owned());
     };
+
     let units = [("hours", 3_600, "hours"), ("mins", 60, "minutes"), ("secs", 1, "seconds")];
     let (_, length, _) = units.into_iter().find(|(suffix, ..)| unit.ends_with(suffix))?;
     let seconds = number.parse::<u64>().ok()? * length;
@@ -59,15 +60,20 @@ fn in_words(code: &str, name: &str) -> Option<String> {
 fn the_page_of_limits_has_the_values_of_the_constants() {
     let page =
         fs::read_to_string(root().join("docs/reference/limits.md")).expect("the page exists");
+
     let mut broken = Vec::new();
     for (beginning, file, name) in LIMITS {
         let code = fs::read_to_string(root().join(format!("src/{file}.rs"))).expect(file);
         let value = in_words(&code, name).expect(name);
-        let row = page.lines().find(|row| row.starts_with(&format!("| {beginning}")));
-        let limit = row.and_then(|row| row.split('|').nth(2)).expect(beginning);
+        let limit = page
+            .lines()
+            .find(|row| row.starts_with(&format!("| {beginning}")))
+            .and_then(|row| row.split('|').nth(2))
+            .expect(beginning);
         if !limit.replace([',', ';'], " ").contains(&format!(" {value} ")) {
             broken.push(format!("src/{file}.rs: {name} is {value}, but the page says:{limit}"));
         }
     }
+
     assert_none(broken, "a changed limit is changed in docs/reference/limits.md too");
 }

@@ -174,6 +174,7 @@ fn files_below(folder: &str, ending: &str) -> Vec<PathBuf> {
             }
         }
     }
+
     found.sort();
     found
 }
@@ -200,10 +201,12 @@ fn code_of(text: &str) -> String {
     let mut inside = Inside::Code;
     let mut at = 0;
     let blank = |c: char| if c == '\n' { '\n' } else { ' ' };
+
     while at < chars.len() {
         let c = chars[at];
         let next = chars.get(at + 1).copied().unwrap_or('\0');
         let mut taken = 1;
+
         match inside {
             Inside::Code => match (c, next) {
                 ('/', '/') => inside = Inside::LineComment,
@@ -251,6 +254,7 @@ fn code_of(text: &str) -> String {
                 }
             }
         }
+
         let plain = matches!(inside, Inside::Code) && taken == 1 && c != '"';
         for c in &chars[at..(at + taken).min(chars.len())] {
             code.push(if plain { *c } else { blank(*c) });
@@ -285,6 +289,7 @@ fn first_names(code: &str, found: &mut Vec<(String, Option<String>)>) {
         found.push((name, second.filter(|second| !second.is_empty())));
         return;
     };
+
     let mut depth = 0;
     let mut begins = true;
     for (at, c) in group.char_indices() {
@@ -319,13 +324,15 @@ fn imports(folder: &str, sources: &[Source]) -> BTreeMap<String, BTreeSet<String
         if name == "lib" {
             continue;
         }
+
         let up = "super::".repeat(path.components().count());
         let mut named = paths_from(source.own_code(), &up);
-        let within = folder.split('/').skip(1).map(|part| format!("{part}::"));
-        let own = format!("crate::{}", within.collect::<String>());
+        let within: String = folder.split('/').skip(1).map(|part| format!("{part}::")).collect();
+        let own = format!("crate::{within}");
         named.extend(paths_from(source.own_code(), &own));
         imports.entry(name).or_default().extend(named.into_iter().map(|(file, _)| file));
     }
+
     let files: BTreeSet<String> = imports.keys().cloned().collect();
     imports.values_mut().for_each(|named| named.retain(|file| files.contains(file)));
     imports.iter_mut().for_each(|(file, named)| _ = named.remove(file));
@@ -344,6 +351,7 @@ fn files_of_a_folder_have_no_circular_imports() {
     folders.insert("app".into());
     let groups = ["constraints", "guests", "hosts", "placement", "reports"];
     folders.extend(groups.map(|group| format!("planner/plan/{group}")));
+
     let mut broken = Vec::new();
     for folder in folders {
         let imports = imports(&folder, &sources);
@@ -351,14 +359,18 @@ fn files_of_a_folder_have_no_circular_imports() {
         let reached = |from: &String| {
             let mut reached = imports[from].clone();
             loop {
-                let further = reached.iter().flat_map(|file| imports[file].clone());
-                let all: BTreeSet<String> = further.chain(reached.clone()).collect();
+                let all: BTreeSet<String> = reached
+                    .iter()
+                    .flat_map(|file| imports[file].clone())
+                    .chain(reached.clone())
+                    .collect();
                 if all == reached {
                     return reached;
                 }
                 reached = all;
             }
         };
+
         let found: Vec<&String> =
             imports.keys().filter(|file| reached(file).contains(*file)).collect();
         let known =
@@ -367,6 +379,7 @@ fn files_of_a_folder_have_no_circular_imports() {
             broken.push(format!("src/{folder} has {found:?}, and only {known:?} are known"));
         }
     }
+
     assert_none(broken, "circular imports");
 }
 
@@ -374,6 +387,7 @@ fn files_of_a_folder_have_no_circular_imports() {
 fn every_layer_uses_only_allowed_modules() {
     let sources = sources("src");
     let modules: BTreeSet<String> = sources.iter().map(Source::module).collect();
+
     let mut broken = Vec::new();
     for source in &sources {
         let module = source.module();
@@ -387,6 +401,7 @@ fn every_layer_uses_only_allowed_modules() {
             broken.push(format!("{place} is in no layer: give {module} its line in LAYERS"));
             continue;
         };
+
         let mut used = paths_from(source.own_code(), "crate::");
         used.extend(paths_from(source.own_code(), &"super::".repeat(source.depth())));
         for (other, _) in used {
@@ -396,6 +411,7 @@ fn every_layer_uses_only_allowed_modules() {
             }
         }
     }
+
     broken.dedup();
     assert_none(broken, "the layers");
 }
@@ -406,9 +422,13 @@ fn the_crates_that_decide_have_only_their_few_dependencies() {
         let manifest = root().join("src").join(folder).join("Cargo.toml");
         let manifest = fs::read_to_string(manifest).expect("each crate has a manifest");
         let (_, section) = manifest.split_once("[dependencies]\n").expect("it has dependencies");
-        let lines = section.lines().take_while(|line| !line.starts_with('['));
-        let names = lines.filter_map(|line| line.split(['.', ' ']).next());
-        let found: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
+
+        let found: Vec<&str> = section
+            .lines()
+            .take_while(|line| !line.starts_with('['))
+            .filter_map(|line| line.split(['.', ' ']).next())
+            .filter(|name| !name.is_empty())
+            .collect();
         assert_eq!(found, *allowed, "the dependencies of {folder}");
     }
 }
@@ -459,6 +479,7 @@ fn no_code_or_sentence_is_compared_with_text() {
     const FIELDS: [&str; 6] = [".state", ".stage", ".mode", ".outcome", ".code", ".sentence"];
     const COMPARISONS: [&str; 6] =
         [" == \"", " != \"", " == Some(\"", ".starts_with(\"", ".ends_with(\"", ".contains(\""];
+
     let mut broken = Vec::new();
     for source in sources("src") {
         // The scanner blanks quotes, so the lines are taken from the text.
@@ -474,6 +495,7 @@ fn no_code_or_sentence_is_compared_with_text() {
             }
         }
     }
+
     assert_none(broken, "a decision by text; give the code a variant with `codes!`");
 }
 
@@ -483,15 +505,23 @@ const NOT_OF_THE_CODE: &[&str] =
 
 #[test]
 fn each_file_and_item_that_the_pages_for_builders_name_exists() {
-    let folders = ["src", "tests", "docs", ".ci"].into_iter();
     let top = fs::read_dir(root()).expect("the root").map(|entry| entry.expect("an entry").path());
-    let files = folders.flat_map(|folder| files_below(folder, "")).chain(top);
-    let paths: Vec<String> = files.map(|path| format!("{}/", path.display())).collect();
+    let paths: Vec<String> = ["src", "tests", "docs", ".ci"]
+        .into_iter()
+        .flat_map(|folder| files_below(folder, ""))
+        .chain(top)
+        .map(|path| format!("{}/", path.display()))
+        .collect();
+
     let code: String =
         ["src", "tests"].into_iter().flat_map(sources).map(|source| source.text).collect();
     let is_name = |c: char| c.is_alphanumeric() || c == '_';
-    let uncommented = code.lines().filter(|line| !line.trim_start().starts_with("//"));
-    let words: BTreeSet<&str> = uncommented.flat_map(|line| line.split(|c| !is_name(c))).collect();
+    let words: BTreeSet<&str> = code
+        .lines()
+        .filter(|line| !line.trim_start().starts_with("//"))
+        .flat_map(|line| line.split(|c| !is_name(c)))
+        .collect();
+
     let mut broken = Vec::new();
     for page in ["docs/contributing/architecture.md", "docs/contributing/CONTRIBUTING.md"] {
         let text = fs::read_to_string(root().join(page)).expect("a page");
@@ -512,11 +542,13 @@ fn each_file_and_item_that_the_pages_for_builders_name_exists() {
                 let is_item = name.split("::").all(|part| part.chars().all(is_name));
                 !is_item || name.split("::").all(|part| words.contains(part))
             };
+
             if !exists {
                 broken.push(format!("{page}: {name}"));
             }
         }
     }
+
     assert_none(broken, "names that the code does not have");
 }
 
@@ -526,6 +558,7 @@ fn the_scanner_distinguishes_code_comments_and_strings() {
 /* crate::web /* deep */ */ let c = '"'; let s = r#"x " crate::cli"#; use crate::{
     ledger::{self, Entry}, site::Site,
 }; fn f<'a>(x: &'a str) { crate::policy::text::read(x) }"##;
+
     let named = paths_from(&code_of(text), "crate::");
     let named: Vec<(&str, Option<&str>)> =
         named.iter().map(|(name, then)| (name.as_str(), then.as_deref())).collect();

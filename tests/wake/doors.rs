@@ -51,13 +51,16 @@ fn behind_a_second_switch() -> Result<(), Failed> {
     let card = "bc:24:11:00:00:a1";
     lan.network.ip("guest", &format!("link set eth0 address {card}"))?;
     lan.arp_proxy(&format!("guest: 161, address: {ADDRESS}, mac: '{card}', ports: 8096"))?;
+
     let curl = lan.curl("laptop", 2 * PATIENCE);
     has(&lan.logs("sent by wake_only"), "host3")?;
     has(&lan.network.run("laptop", "ip neigh")?, &format!("{ADDRESS} dev eth0 lladdr {card}"))?;
     same(&lan.is_promiscuous()?, &true)?;
+
     lan.logs("guest 161 runs");
     lan.boot_guest()?;
     is_served(curl)?;
+
     lan.logs(FALLS_SILENT);
     same(&lan.is_promiscuous()?, &false)?;
     has(&lan.asked("why host3")?, "10.77.0.41 connected to port 8096")?;
@@ -76,9 +79,11 @@ fn behind_a_router() -> Result<(), Failed> {
     lan.network.ip("home", "route add default via 10.77.0.1")?;
     lan.device("host1", "switch", "10.77.0.10")?;
     lan.arp_proxy(&format!("{FILMS}, ignore: [10.77.0.32/28]"))?;
+
     let others = ["router", "host1", "home"].map(|machine| lan.curl(machine, 3));
     is_not_answered(&lan, "tv")?;
     others.into_iter().for_each(|curl| drop(curl.ends()));
+
     let _ssh = lan.client("laptop", &format!("ssh -F none -o BatchMode=yes {ADDRESS} true"));
     has(&lan.logs(CALLED), "10.88.0.7 connected to port 22")?;
     lan.boot_guest()?;
@@ -94,6 +99,7 @@ fn in_a_container() -> Result<(), Failed> {
     lan.device("desktop", "home", "10.77.0.41")?;
     lan.here = "container";
     lan.arp_proxy(FILMS)?;
+
     let list = format!("smbclient -s /dev/null -N -t {PATIENCE} -p 445 -L {ADDRESS}");
     let _smbclient = lan.client("desktop", &list);
     has(&lan.logs(CALLED), "10.77.0.41 connected to port 445")?;
@@ -109,6 +115,7 @@ fn in_a_vlan() -> Result<(), Failed> {
     lan.network.wire(("switch", "vlan20"), ("switch", "p-vlan20"))?;
     lan.network.ip("switch", "link set p-vlan20 master ports")?;
     lan.keep_running("switch", &["tag", "p-home", "vlan20"])?;
+
     lan.network.ip("home", "addr flush dev vmbr0")?;
     lan.network.ip("home", "addr add 10.66.0.11/24 dev vmbr0")?;
     lan.network.ip("home", "link set vmbr0 promisc on")?;
@@ -117,6 +124,7 @@ fn in_a_vlan() -> Result<(), Failed> {
     lan.network.ip("home", "addr add 10.77.0.11/24 dev vmbr0.20")?;
     lan.keep_running("home", &["tag", "vmbr0", "vlan20"])?;
     lan.arp_proxy(FILMS)?;
+
     let tftp = lan.client("tv", &format!("curl -q -sS -m {PATIENCE} tftp://{ADDRESS}/file"));
     has(&lan.logs(CALLED), "10.77.0.40 connected to port 69/udp")?;
     lan.boot_guest()?;
@@ -130,10 +138,12 @@ fn another_device() -> Result<(), Failed> {
     lan.device("printer", "switch", ADDRESS)?;
     lan.network.ip("printer", "link set eth0 address 02:00:00:00:00:99")?;
     lan.serve("printer")?;
+
     for _ in 0..10 {
         lan.reaches("tv", "printer")?;
         lan.network.ip("tv", "neigh flush all")?;
     }
+
     let warning = "the device 02:00:00:00:00:99 has its address";
     lan.logs(warning);
     same(&lan.is_promiscuous()?, &false)?;
@@ -147,6 +157,7 @@ fn started_by_hand() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
     lan.arp_proxy(FILMS)?;
     lan.network.ip("tv", &format!("neigh replace {ADDRESS} lladdr {CARD} dev eth0"))?;
+
     lan.boot_guest()?;
     lan.reaches("tv", "guest")?;
     lan.logs(FALLS_SILENT);
@@ -166,6 +177,7 @@ fn for_a_machine() -> Result<(), Failed> {
     lan.configure("act", &lines)?;
     lan.start(&[]);
     lan.logs(STANDS_IN);
+
     let curl = lan.curl("tv", PATIENCE);
     has(&lan.logs(CALLED), "10.77.0.40 connected to port 8096")?;
     has(&lan.logs("sent by wake_only"), "nas")?;
@@ -178,9 +190,11 @@ fn what_it_lacks() -> Result<(), Failed> {
     let far = "games: { guest: 161, address: 10.66.0.61, ports: 27015/udp }";
     lan.configure("act", &format!("doors: {{ films: {{ {FILMS} }}, {far} }}"))?;
     lan.start(&["setpriv", "--bounding-set", "-net_raw"]);
+
     lan.logs("door films wakes nothing, because the service lacks the capability CAP_NET_RAW");
     lan.logs("until spot has read the MAC address of guest 161 on host3");
     has(&lan.asked("doctor")?, "raw-frames.conf /etc/systemd/system/spot.service.d/")?;
+
     lan.asked("up --guest 161 --no-wait")?;
     lan.logs("door games wakes nothing, because spot has no interface in the subnet of 10.66.0.61");
     Ok(())
@@ -193,8 +207,10 @@ fn contradicts_pve() -> Result<(), Failed> {
         "music: { guest: jellyfin, address: 10.77.0.61, ports: 4533, ignore: 10.77.0.5/24 }";
     lan.configure("act", &format!("doors: {{ {films}, {music} }}"))?;
     lan.start(&[]);
+
     lan.logs("its `mac` is 02:00:00:00:00:99");
     is_not_answered(&lan, "tv")?;
+
     let findings = lan.asked("doctor")?;
     has(&findings, "its `mac` is 02:00:00:00:00:99")?;
     has(&findings, "door music listens at 10.77.0.61, but")?;
@@ -206,6 +222,7 @@ fn in_a_dry_run() -> Result<(), Failed> {
     lan.configure("dry-run", &format!("doors: {{ films: {{ {FILMS} }} }}"))?;
     lan.start(&[]);
     lan.logs("guest 160 has the MAC address");
+
     // Together these take longer than the door would need to begin.
     is_not_answered(&lan, "tv")?;
     is_not_answered(&lan, "tv")?;
@@ -215,15 +232,18 @@ fn in_a_dry_run() -> Result<(), Failed> {
 fn under_a_flood() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
     lan.arp_proxy(FILMS)?;
+
     for frames in [&["arp"][..], &["70"], &["69", "tagged"]] {
         lan.network.says("tv", &[&["crowd", "20000"], frames].concat())?;
     }
+
     let curl = lan.curl("tv", PATIENCE);
     has(&lan.logs(CALLED), "10.77.0.40 connected to port 8096")?;
     lan.network.says("tv", &["crowd", "20000", "69"])?;
     lan.logs("guest 160 runs");
     lan.boot_guest()?;
     is_served(curl)?;
+
     let history: serde_json::Value =
         serde_json::from_str(&lan.asked("history --last 500 --json")?)?;
     let entries = history["entries"].as_array().ok_or("no entries")?;
@@ -244,6 +264,7 @@ fn killed(step: Step) -> Result<(), Failed> {
     lan.configure("act", &format!("doors: {{ films: {{ {FILMS} }} }}"))?;
     lan.start(&[]);
     lan.logs(if step == Step::Asks { "guest 160 has the MAC address" } else { STANDS_IN });
+
     if step == Step::Answered {
         lan.client("tv", &format!("curl -q -sS -m 3 http://{ADDRESS}:81/")).ends();
         has(&lan.network.run("tv", "ip neigh")?, CARD)?;
@@ -252,8 +273,10 @@ fn killed(step: Step) -> Result<(), Failed> {
     if waiting.is_some() {
         lan.logs(CALLED);
     }
+
     lan.kill_service();
     same(&lan.is_promiscuous()?, &false)?;
+
     lan.boot_guest()?;
     // Until a client that has the answer asks again, it depends on some frame from the guest. Every
     // real guest sends one at its boot, for example to find its router.

@@ -28,6 +28,7 @@ pub fn serve(name: &str) -> Outcome {
             }
         });
     }
+
     let tftp = UdpSocket::bind("0.0.0.0:69")?;
     println!("ready");
     loop {
@@ -47,6 +48,7 @@ pub fn tag(trunk: &str, access: &str) -> Outcome {
     let access = link(access)?;
     let tagged = frames(false)?;
     let plain = frames(false)?;
+
     let relay = |from, only_tagged: bool| -> Outcome {
         let socket = frames(true)?;
         // Is there a tag, which the kernel has taken off? Is the frame on its way in?
@@ -59,11 +61,13 @@ pub fn tag(trunk: &str, access: &str) -> Outcome {
             SockFilter::new(0x06, 0, 0, 0),
         ])?;
         bind(socket.as_raw_fd(), &from)?;
+
         let mut frame = [0; 2048];
         while recv(socket.as_raw_fd(), &mut frame, MsgFlags::MSG_DONTWAIT).is_ok() {}
         if only_tagged {
             println!("ready");
         }
+
         loop {
             let length = recv(socket.as_raw_fd(), &mut frame, MsgFlags::empty())?;
             let (out, to, tag) = if only_tagged {
@@ -75,6 +79,7 @@ pub fn tag(trunk: &str, access: &str) -> Outcome {
             sendto(out.as_raw_fd(), &frame, &to, MsgFlags::empty())?;
         }
     };
+
     std::thread::scope(|threads| {
         threads.spawn(|| relay(access, false).expect("frames are passed on"));
         relay(trunk, true)
@@ -88,6 +93,7 @@ pub fn crowd(what: &[&str], count: u32) -> Outcome {
     let to = link("eth0")?;
     let own = own("eth0")?;
     let guest = CARD.parse::<Mac>()?;
+
     for number in 0..count {
         let [_, _, high, low] = number.to_be_bytes();
         let from = [10, 200, high, low];
@@ -105,6 +111,7 @@ pub fn crowd(what: &[&str], count: u32) -> Outcome {
             }
             [] => return Err("which frames?".into()),
         };
+
         // The kernel may refuse a frame while its queue is full.
         let _lost = sendto(socket.as_raw_fd(), &frame, &to, MsgFlags::empty());
     }

@@ -80,11 +80,13 @@ fn udp(to: SocketAddr, how: &[&str]) -> Outcome {
             _ => broadcast = false,
         }
     }
+
     let socket = UdpSocket::bind((from, 0))?;
     socket.set_broadcast(broadcast)?;
     if let Some(name) = device {
         setsockopt(&socket, sockopt::BindToDevice, &OsString::from(name))?;
     }
+
     match socket.send_to(&magic_packet(SLEEPER.parse()?), to) {
         Ok(_) => println!("sent"),
         Err(why) => println!("{:?}", Errno::from_raw(why.raw_os_error().unwrap_or(0))),
@@ -134,6 +136,7 @@ fn hear(interface: &str) -> Outcome {
     bind(socket.as_raw_fd(), &link(interface)?)?;
     setsockopt(&socket, sockopt::ReceiveTimeout, &TimeVal::seconds(LISTEN_SECONDS))?;
     println!("ready");
+
     let wanted = magic_packet(SLEEPER.parse()?);
     let mut frame = [0; 2048];
     loop {
@@ -143,6 +146,7 @@ fn hear(interface: &str) -> Outcome {
             Err(Errno::ENETDOWN) => continue,
             Err(why) => return Err(why.into()),
         };
+
         let frame = &frame[..length];
         if frame[12..14] == MARK {
             return Ok(());

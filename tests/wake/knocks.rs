@@ -59,6 +59,7 @@ impl Home {
         network.machine("phone")?;
         network.cable("phone", "eth0", "p-phone")?;
         network.ip("phone", "addr add 10.77.0.40/24 brd + dev eth0")?;
+
         let folder = tempfile::tempdir()?;
         let spot = |arguments: &[&str]| {
             let mut command = network.program("home", env!("CARGO_BIN_EXE_spot"));
@@ -70,6 +71,7 @@ impl Home {
         fs::write(folder.path().join("world.yaml"), WORLD)?;
         fs::create_dir(folder.path().join("policies"))?;
         fs::write(folder.path().join("policies/home.yaml"), POLICY)?;
+
         let cluster = Simulator::start(&mut spot(&[]), &["--magic", "127.0.0.1:18009"]);
         let yaml = cluster.config();
         let both = yaml.replace("127.0.0.1:18009\"", "127.0.0.1:18009\", \"127.0.0.1:9\"");
@@ -77,6 +79,7 @@ impl Home {
             return Err(format!("packets would go elsewhere:\n{yaml}").into());
         }
         fs::write(folder.path().join("spot.yaml"), both)?;
+
         let mut service = Running::start(&mut spot(&["--config", "spot.yaml", "run"]));
         service.says("guest 160 has the MAC address");
         service.says("guest 161 has the MAC address");

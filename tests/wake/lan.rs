@@ -65,6 +65,7 @@ impl Lan {
         let network = TestNetwork::new()?;
         let folder = tempfile::tempdir()?;
         let mut lan = Lan { programs: Vec::new(), service: None, network, here: "home", folder };
+
         lan.bridge("host3", "switch")?;
         lan.device("guest", "host3", ADDRESS)?;
         lan.network.ip("guest", &format!("link set eth0 address {CARD}"))?;
@@ -73,6 +74,7 @@ impl Lan {
         lan.reaches("tv", "guest")?;
         lan.network.ip("guest", "link set eth0 down")?;
         lan.network.ip("tv", "neigh flush all")?;
+
         fs::write(lan.folder.path().join("world.yaml"), WORLD)?;
         fs::create_dir(lan.folder.path().join("policies"))?;
         fs::write(lan.folder.path().join("policies/home.yaml"), POLICY)?;
@@ -114,8 +116,7 @@ impl Lan {
     /// Starts the cluster, and writes a `spot.yaml` with these further lines.
     pub fn configure(&mut self, mode: &str, lines: &str) -> Result<(), Failed> {
         let cluster = Simulator::start(&mut self.spot(&[]), &[]);
-        let yaml = cluster.config();
-        let yaml = yaml.replace("mode: act", &format!("mode: {mode}"));
+        let yaml = cluster.config().replace("mode: act", &format!("mode: {mode}"));
         fs::write(self.folder.path().join("spot.yaml"), format!("{yaml}\n{lines}\n"))?;
         self.programs.push(cluster.process);
         Ok(())

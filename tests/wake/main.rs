@@ -75,12 +75,14 @@ fn main() -> ExitCode {
             }
         };
     }
+
     let arguments = Arguments::from_args();
     let missing = missing().map(|why| format!("no namespaces for magic packets: {why}"));
     let trials_of = |tests: &[(&str, Test)]| {
         let trials = tests.iter().map(|(name, test)| Trial::test(*name, *test)).collect();
         sample::unless_missing(missing.as_deref(), trials)
     };
+
     let test_threads = arguments.test_threads.or(Some(DOORS_AT_ONCE));
     let side_by_side = Arguments { test_threads, ..arguments.clone() };
     let doors = libtest_mimic::run(&side_by_side, trials_of(doors::TESTS));
@@ -96,10 +98,12 @@ fn missing() -> Option<String> {
             return Some(format!("{program} is not installed"));
         }
     }
+
     let name = format!("spot-{}-try", std::process::id());
-    let tried =
-        done("ip", &["netns", "add", &name]).and_then(|_| done("ip", &["netns", "del", &name]));
-    tried.err().map(|why| why.message().unwrap_or("no namespaces (root?)").to_owned())
+    done("ip", &["netns", "add", &name])
+        .and_then(|_| done("ip", &["netns", "del", &name]))
+        .err()
+        .map(|why| why.message().unwrap_or("no namespaces (root?)").to_owned())
 }
 
 /// The sleeping host as a policy describes it.
@@ -172,6 +176,7 @@ fn a_subnet_broadcast_arrives() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
     arrives(&network, &["10.77.0.255:9"])?;
     spot_arrives(&network, &WHOLE)?;
+
     // In the network, 102 bytes follow Ethernet, IP and UDP headers; in a bare frame only the
     // Ethernet header.
     let listener = network.listen("sleeper", "eno1")?;
@@ -192,9 +197,11 @@ fn any_port_will_do() -> Result<(), Failed> {
 fn a_password_follows_the_addresses() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
     let way = WolTarget { password_credential: Some("wol".into()), ..way() };
+
     let listener = network.listen("sleeper", "eno1")?;
     send_wake_packets(&network, &way)?;
     let heard = network.heard(listener, "p-sleeper")?;
+
     same(&ways(&heard), &WHOLE.map(str::to_owned).to_vec())?;
     for packet in heard {
         same(&packet.frame.ends_with(&[1, 2, 3, 4, 5, 6]), &true)?;
@@ -215,6 +222,7 @@ fn a_broadcast_needs_a_default_route() -> Result<(), Failed> {
     same(&said.as_str(), &"ENETUNREACH")?;
     same(&arrived, &Vec::new())?;
     spot_arrives(&network, &WHOLE)?;
+
     network.ip("home", "route add default via 10.77.0.1 dev vmbr0")?;
     arrives(&network, &["255.255.255.255:9"])
 }
@@ -246,9 +254,11 @@ fn leaving_elsewhere(
 fn a_broadcast_leaves_by_the_wrong_nic() -> Result<(), Failed> {
     let mut network = TestNetwork::new()?;
     second_network(&mut network)?;
+
     let (said, arrived) = datagram(&network, &["255.255.255.255:9"])?;
     same(&said.as_str(), &"sent")?;
     same(&arrived, &Vec::new())?;
+
     let elsewhere = leaving_elsewhere(&network, || {
         network.says("home", &["udp", "255.255.255.255:9"]).map(drop)
     })?;
@@ -287,6 +297,7 @@ fn wakes_a_simulated_host(network: &TestNetwork, command: &str, how: &str) -> Re
     network.run("home", command)?;
     let heard = network.heard(listener, "p-sleeper")?;
     same(&ways(&heard), &vec![how.to_owned()])?;
+
     let yaml = format!(
         "hosts:\n  - {{ name: host1 }}\n  - {{ name: host3, mac: '{SLEEPER}', state: off }}\n"
     );
@@ -331,6 +342,7 @@ fn unicast_without_an_answer() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
     let listener = network.listen("sleeper", "eno1")?;
     same(&network.says("home", &["udp", "10.77.0.13:9"])?.as_str(), &"sent")?;
+
     let given_up = |_: &u32| {
         network.run("home", "ip neigh show 10.77.0.13").is_ok_and(|state| state.contains("FAILED"))
     };
@@ -355,14 +367,17 @@ fn a_router_forwards_only_when_told() -> Result<(), Failed> {
     network.ip("router", "link set wan up")?;
     network.ip("home", "route add default via 10.99.0.1 dev up0")?;
     network.run("router", "sysctl -qw net.ipv4.ip_forward=1")?;
+
     let far = WolTarget { broadcast: Some([10, 77, 0, 255].into()), ..way() };
     let arrived =
         |network: &TestNetwork| arriving(network, || send_wake_packets(network, &far).map(drop));
     let (said, lost) = datagram(&network, &["10.77.0.255:9"])?;
     same(&said.as_str(), &"sent")?;
     same(&lost, &Vec::new())?;
+
     network.run("router", "sysctl -qw net.ipv4.conf.wan.bc_forwarding=1")?;
     same(&arrived(&network)?, &Vec::new())?;
+
     network.run("router", "sysctl -qw net.ipv4.conf.all.bc_forwarding=1")?;
     let expected = ["udp 10.77.0.255:7".to_owned(), "udp 10.77.0.255:9".to_owned()];
     same(&arrived(&network)?, &expected.to_vec())
@@ -379,6 +394,7 @@ fn a_lone_address_has_no_broadcast() -> Result<(), Failed> {
     let network = TestNetwork::wired()?;
     network.ip("home", "addr add 10.77.0.11/32 dev vmbr0")?;
     network.ip("home", "route add 10.77.0.0/24 dev vmbr0")?;
+
     let (said, arrived) = datagram(&network, &["10.77.0.255:9"])?;
     same(&said.as_str(), &"sent")?;
     same(&arrived, &Vec::new())?;
@@ -393,6 +409,7 @@ fn a_learned_port_leads_a_frame_astray() -> Result<(), Failed> {
     network.cable("other", "eth0", "p-other")?;
     // The switch has learned the host's address on another port.
     network.says("other", &["learn", "eth0", SLEEPER])?;
+
     let send = || network.says("home", &["frame", "vmbr0", "sleeper"]).map(drop);
     same(&arriving(&network, send)?, &Vec::new())?;
     let expected: Vec<&str> =
@@ -426,6 +443,7 @@ fn a_bare_bridge_sends_frames() -> Result<(), Failed> {
     let cause = "none: no network interface is up and has an IPv4 address; without one, name the \
                  interface in `wake.interface`";
     same(&said.as_str(), &cause)?;
+
     let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
     let arrived = arriving(&network, || send_wake_packets(&network, &named).map(drop))?;
     same(&arrived, &WHOLE[..2].iter().map(|way| (*way).to_owned()).collect())
@@ -434,10 +452,12 @@ fn a_bare_bridge_sends_frames() -> Result<(), Failed> {
 fn every_interface_unless_one_is_named() -> Result<(), Failed> {
     let mut network = TestNetwork::new()?;
     second_network(&mut network)?;
+
     let all = leaving_elsewhere(&network, || {
         same(&send_wake_packets(&network, &way())?.as_str(), &"12 by vmbr0, vmbr1")
     })?;
     same(&all.len(), &WHOLE.len())?;
+
     let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
     let strays = leaving_elsewhere(&network, || {
         same(&send_wake_packets(&network, &named)?.as_str(), &"6 by vmbr0")
@@ -452,11 +472,13 @@ fn an_ordinary_user_sends_datagrams() -> Result<(), Failed> {
     let sender = network.own("home", &["volley", &json])?;
     let words: Vec<String> =
         sender.get_args().map(|word| word.to_string_lossy().into_owned()).collect();
+
     // Runs as another user without any privileges.
     let (netns, program) = words.split_at(3);
     let user = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--no-new-privs"];
     let mut all: Vec<&str> = netns.iter().map(String::as_str).collect();
     all.extend(user);
+
     // That user may not be able to read the program's own folder, so it is copied to an open one.
     let folder = tempfile::tempdir()?;
     done("chmod", &["755", &folder.path().display().to_string()])?;
@@ -465,6 +487,7 @@ fn an_ordinary_user_sends_datagrams() -> Result<(), Failed> {
     let copy = copy.display().to_string();
     all.push(&copy);
     all.extend(program[1..].iter().map(String::as_str));
+
     let listener = network.listen("sleeper", "eno1")?;
     let said = done("ip", &all)?;
     same(&said.trim(), &"8 by vmbr0, vmbr1")?;
@@ -492,6 +515,7 @@ fn with_wake_only_nothing_leaves_loopback() -> Result<(), Failed> {
         ..way()
     };
     let json = serde_json::to_string(&[way])?;
+
     let elsewhere = network.listen("elsewhere", "out")?;
     let arrived = arriving(&network, || {
         let said = network.says("home", &["volley", &json, "127.0.0.1:9999"])?;
@@ -527,6 +551,7 @@ fn wake_two_hosts_for_guests() -> Result<[Duration; 2], Failed> {
         home.woken_after(&command, "host3")?,
         home.woken_after(&format!("etherwake -i eth0 {LLM}"), "host2")?,
     ];
+
     let why = home.asked(&["why", "host3"])?;
     let knocked = why.contains("10.77.0.40 sent a wake-up packet for guest games");
     // Our packets for host3 arrived at the same ports, and must not count as packets from others.
@@ -538,10 +563,12 @@ fn wake_two_hosts_for_guests() -> Result<[Duration; 2], Failed> {
 fn foreign_packets_change_nothing() -> Result<(), Failed> {
     let mut home = Home::new()?;
     let memory = home.memory()?;
+
     home.network.says("phone", &["flood", "10.77.0.255:9", "100000"])?;
     home.network.run("phone", &format!("wakeonlan -i 10.77.0.255 {OTHER}"))?;
     let before = home.service.seen.len();
     home.woken_after(&format!("wakeonlan -i 10.77.0.255 {GAMES}"), "host3")?;
+
     let told = home.service.seen[before..].join("\n");
     same(&told.matches("sent a magic packet for").count(), &1).map_err(|_| told)?;
     let grown = home.memory()?.saturating_sub(memory);

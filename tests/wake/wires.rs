@@ -40,12 +40,14 @@ impl TestNetwork {
         for machine in ["home", "switch", "sleeper"] {
             network.machine(machine)?;
         }
+
         network.ip("home", "link add vmbr0 type bridge")?;
         network.ip("switch", "link add ports type bridge")?;
         network.cable("home", "nic0", "p-home")?;
         network.ip("home", "link set nic0 master vmbr0")?;
         network.ip("home", "link set vmbr0 up")?;
         network.ip("switch", "link set ports up")?;
+
         network.cable("sleeper", "eno1", "p-sleeper")?;
         network.ip("sleeper", &format!("link set eno1 address {SLEEPER}"))?;
         network.ip("sleeper", "link set eno1 arp off")?;
@@ -133,6 +135,7 @@ impl TestNetwork {
         let mut command = self.own(machine, &["hear", interface])?;
         let mut child = command.stdout(Stdio::piped()).stdin(Stdio::null()).spawn()?;
         let mut heard = BufReader::new(child.stdout.take().ok_or("no output")?);
+
         let mut line = String::new();
         heard.read_line(&mut line)?;
         if line.trim() != "ready" {
@@ -182,8 +185,10 @@ pub struct Heard {
 
 impl Heard {
     fn read(line: &str) -> Result<Heard, Failed> {
-        let pair = |at| u8::from_str_radix(line.get(at..at + 2).unwrap_or("?"), 16);
-        let frame = (0..line.len()).step_by(2).map(pair).collect::<Result<_, _>>()?;
+        let frame = (0..line.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(line.get(at..at + 2).unwrap_or("?"), 16))
+            .collect::<Result<_, _>>()?;
         Ok(Heard { frame })
     }
 
