@@ -93,12 +93,14 @@ async fn run(
     if let Some((user, password)) = &settings.login {
         options.set_credentials(user, password.reveal());
     }
+
     let (client, connection) = AsyncClient::new(options, QUEUE);
     let (event_sender, mut events) = mpsc::channel(QUEUE);
     // The set aborts the task when this future is dropped. That closes the connection, upon which
     // the broker publishes the last will.
     let mut tasks = JoinSet::new();
     tasks.spawn_local(poll_connection(connection, event_sender));
+
     let mut publisher = Publisher {
         settings,
         topics,
@@ -107,6 +109,7 @@ async fn run(
         published: BTreeMap::new(),
         connected: false,
     };
+
     let mut has_observation = false;
     loop {
         tokio::select! {
@@ -142,6 +145,7 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
     // `None` until the first attempt has ended. Only a change is logged.
     let mut was_connected = None;
     let mut connected_since = None;
+
     loop {
         let event = match connection.poll().await {
             Ok(Event::Incoming(Packet::ConnAck(_))) => {
@@ -162,6 +166,7 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
                     tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
                 }
                 was_connected = Some(false);
+
                 // After a short connection the pauses continue, so that it is not reopened at once.
                 let lasted = connected_since.take().map(|start| now().duration_since(start));
                 if lasted.is_some_and(|lasted| lasted >= STABLE_AFTER) {
@@ -170,12 +175,14 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
                 Some(MqttEvent::Lost)
             }
         };
+
         let lost = matches!(event, Some(MqttEvent::Lost));
         if let Some(event) = event
             && event_sender.send(event).await.is_err()
         {
             return;
         }
+
         if lost {
             let seconds = pauses.next().unwrap_or(&RETRY_PAUSES[RETRY_PAUSES.len() - 1]);
             let length = Duration::from_secs(*seconds);
@@ -208,12 +215,14 @@ impl Publisher {
     fn on_connected(&mut self) {
         self.connected = true;
         self.published.clear();
+
         // The broker first returns our retained announcements, including those of removed hosts.
         for topic in [self.topics.announcements(), self.topics.commands()] {
             if self.client.try_subscribe(topic, QoS::AtLeastOnce).is_err() {
                 tracing::warn!("Home Assistant's switches cannot be heard now");
             }
         }
+
         self.publish_if_changed(self.topics.online(), "online".into());
     }
 
@@ -221,6 +230,7 @@ impl Publisher {
         if !self.connected {
             return;
         }
+
         let messages =
             self.topics.messages(&published.status, &clock(published), self.settings.switches);
         let gone: Vec<String> = self
@@ -229,11 +239,13 @@ impl Publisher {
             .filter(|topic| self.topics.is_announcement(topic) && !messages.contains_key(*topic))
             .cloned()
             .collect();
+
         for topic in gone {
             // An empty retained message makes Home Assistant remove the entity.
             self.publish_if_changed(topic.clone(), String::new());
             self.published.remove(&topic);
         }
+
         for (topic, payload) in messages {
             self.publish_if_changed(topic, payload);
         }
@@ -256,6 +268,7 @@ impl Publisher {
         if !message.retain || message.payload.is_empty() || self.published.len() >= QUEUE {
             return;
         }
+
         let payload = String::from_utf8_lossy(&message.payload).into_owned();
         self.published.entry(message.topic.clone()).or_insert(payload);
         if let Some(published) = published {
@@ -271,11 +284,17 @@ impl Publisher {
         if message.retain || !self.settings.switches {
             return;
         }
+
         let Some(published) = published else { return };
-        let is_addressed = |host: &&spot_planner::status::HostView| {
-            self.topics.command(&host.name) == message.topic && host.may_sleep()
+        let Some(host) = published
+            .status
+            .hosts
+            .iter()
+            .find(|host| self.topics.command(&host.name) == message.topic && host.may_sleep())
+        else {
+            return;
         };
-        let Some(host) = published.status.hosts.iter().find(is_addressed) else { return };
+
         let hosts = vec![host.name.clone()];
         let command = match message.payload.as_ref() {
             b"ON" => {
@@ -301,6 +320,7 @@ impl Publisher {
             b"OFF" => Command::Down { hosts, until: None, for_seconds: None, leave_others: true },
             _ => return,
         };
+
         let topic = self.topics.answer(&host.name);
         let answer = self.submit(command).await;
         tracing::info!("{BY}: {}", escaped(&answer));
@@ -315,6 +335,7 @@ impl Publisher {
         if self.mailbox.try_send(submission).is_err() {
             return "too many requests at once; try again".into();
         }
+
         // The answer comes within a turn.
         match answered.await {
             Ok(CommandReply::Accepted { sentences, .. }) => sentences.join("; "),

@@ -100,8 +100,10 @@ impl Notice {
     /// The text, followed by the links. The first `buttons` links are left out, because the channel
     /// shows them as buttons.
     fn text_with_links_after(&self, buttons: usize) -> String {
-        let lines = self.links().skip(buttons).map(|(label, link)| format!("\n\n{label}: {link}"));
-        lines.fold(self.text.clone(), |text, line| text + &line)
+        self.links()
+            .skip(buttons)
+            .map(|(label, link)| format!("\n\n{label}: {link}"))
+            .fold(self.text.clone(), |text, line| text + &line)
     }
 }
 
@@ -136,6 +138,7 @@ pub fn send_notices(
     let mut outbox = channel.outbox(default_zone.clone());
     let mut receipts = Receipts::resume(state_folder, &channel, &mut outbox);
     let backlog = Rc::new(Backlog::open(receipts.backlog_file(), name, faults));
+
     async move {
         let (queue, arriving) = mpsc::channel(QUEUE);
         let waiting = backlog.waiting();
@@ -148,10 +151,12 @@ pub fn send_notices(
             &RETRY_PAUSES,
         );
         tokio::task::spawn_local(delivery);
+
         while publications.changed().await.is_ok() {
             let published = publications.borrow_and_update().clone();
             let zone = published.policy.as_ref().and_then(|policy| policy.zone());
             outbox.set_zone(zone.unwrap_or(&default_zone));
+
             for mut notice in
                 due_notices(&mut outbox, &backlog.without_own_fault(&published.status))
             {
@@ -167,6 +172,7 @@ pub fn send_notices(
                     );
                 }
             }
+
             // If a notice was lost, no problem is saved as sent, so that a restart sends them
             // again.
             receipts.save(if backlog.has_lost_any() {
@@ -233,7 +239,8 @@ async fn deliver(
 ) {
     let name = provider.name();
     let mut is_failing = false;
-    let mut waiting = VecDeque::from_iter(waiting.into_iter().map(QueuedNotice::new));
+    let mut waiting: VecDeque<_> = waiting.into_iter().map(QueuedNotice::new).collect();
+
     loop {
         let index = waiting.iter().position(QueuedNotice::is_urgent).unwrap_or(0);
         let Some(queued) = waiting.get_mut(index) else {
@@ -245,6 +252,7 @@ async fn deliver(
             waiting.extend(next.map(QueuedNotice::new));
             continue;
         };
+
         let mut notice = queued.notice.clone();
         mention_losses(&mut notice, backlog.losses());
         let Err(error) = send_in_time(&provider, &notice).await else {
@@ -257,6 +265,7 @@ async fn deliver(
             backlog.delivered(&notice);
             continue;
         };
+
         let Failure { why, retries, outcome } = Failure::of(error);
         // `None` if the notice has used up its retries.
         let pause = retry_pauses.iter().take(retries).nth(queued.failures);
@@ -264,6 +273,7 @@ async fn deliver(
             backlog.mark_failing(why.clone());
         }
         queued.failures += 1;
+
         if let Some(seconds) = pause {
             if !is_failing {
                 tracing::warn!("notifications by {name} fail: {why}");
@@ -315,14 +325,16 @@ async fn back_off(
 /// The notices to send after this turn.
 pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
     let cluster = status.cluster.as_deref().unwrap_or("cluster");
-    let local = LocalClock { now: status.at, zone: outbox.zone().clone() };
+    let clock = LocalClock { now: status.at, zone: outbox.zone().clone() };
     let contents = outbox.contents(status);
     let names = status.guest_names();
+
     let mut notices = Vec::new();
     for content in &contents {
-        let notice = notice(cluster, &local, &names, content);
-        let offers = content.alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status));
-        notices.push(Notice { offers: offers.collect(), ..notice });
+        let notice = notice(cluster, &clock, &names, content);
+        let offers =
+            content.alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status)).collect();
+        notices.push(Notice { offers, ..notice });
     }
     notices
 }
@@ -330,7 +342,7 @@ pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
 /// Formats a notice.
 fn notice(
     cluster: &str,
-    local: &LocalClock,
+    clock: &LocalClock,
     names: &GuestNames,
     content: &NoticeContent,
 ) -> Notice {
@@ -341,6 +353,7 @@ fn notice(
     };
     let over = if content.over { "over: " } else { "" };
     let title = format!("{cluster}: {over}{first}{more}");
+
     let line = |(sentence, remedy): &(String, String)| {
         // The text may be read without the title, and must not look like a new alarm.
         if content.over {
@@ -352,11 +365,12 @@ fn notice(
         }
     };
     let lines: Vec<String> = content.sentences.iter().map(line).collect();
+
     // Times are shown in the reader's time zone, and guests by their names.
-    let localised = |text: &str| escaped(&local.with_names(&text.into(), names));
+    let localised = |text: &str| escaped(&clock.with_names(&text.into(), names));
     Notice {
         cluster: escaped(cluster),
-        at: local.now,
+        at: clock.now,
         severity: content.severity,
         over: content.over,
         title: shortened(&localised(&title)),

@@ -168,6 +168,7 @@ impl FromRequestParts<Web> for ReadAccess {
             Some(PeerAddress(from)) => web.check_bearer(&parts.headers, *from),
             None => BearerCheck::Missing,
         };
+
         match checked {
             BearerCheck::Accepted => Ok(ReadAccess(parts.headers.clone())),
             BearerCheck::Missing => Err(auth::unauthorised(
@@ -292,6 +293,7 @@ impl Web {
         {
             return Ok(past.clone());
         }
+
         let read = self.0.feed.past.clone();
         let from = Week::journal_since(at);
         let past = Arc::new(self.on_thread(move || read(from)).await?);
@@ -338,6 +340,7 @@ impl Web {
         if self.0.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
             return BearerCheck::Accepted;
         }
+
         let Some(password) = &self.0.settings.password else { return BearerCheck::Wrong };
         let mut bearer_attempts =
             self.0.bearer_attempts.lock().expect("no code panics while it holds the guard");
@@ -403,6 +406,7 @@ async fn add_security_headers(request: Request, next: Next) -> Response {
         (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
         (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
     ];
+
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
     for (name, value) in HEADERS {
@@ -429,12 +433,14 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
     let Some(proxy) = from.filter(|from| auth::trusted(proxies, *from)) else {
         return next.run(request).await;
     };
+
     let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
     let Some(_slot) = web.0.clients.admit(client) else {
         let retry_headers = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
         let sentence = "too many requests of yours are in progress; try again\n";
         return (StatusCode::SERVICE_UNAVAILABLE, retry_headers, sentence).into_response();
     };
+
     request.extensions_mut().insert(PeerAddress(client));
     next.run(request).await
 }
@@ -455,6 +461,7 @@ async fn refuse_foreign_host_names(
     {
         return next.run(request).await;
     }
+
     let is_monitor = path == "/metrics" || monitors::serves(path);
     let checked = match request.extensions().get::<PeerAddress>() {
         Some(PeerAddress(from)) if is_monitor => web.check_bearer(request.headers(), *from),

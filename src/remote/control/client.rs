@@ -106,6 +106,7 @@ impl ControlClient {
         let envelope = ClientEnvelope { v: VERSION, what, confirmed };
         let mut line = serde_json::to_string(&envelope).expect("our own words are always JSON");
         line.push('\n');
+
         let stream = match &mut self.connection {
             Connection::Socket(stream) => stream,
             Connection::Remote(remote) => {
@@ -113,6 +114,7 @@ impl ControlClient {
                 return Ok(());
             }
         };
+
         match stream.get_mut().write_all(line.as_bytes()).await {
             Ok(()) => Ok(()),
             // The service may have sent a reason before it closed the connection, which is more
@@ -138,6 +140,7 @@ impl ControlClient {
             },
         };
         let Some(line) = line else { return Ok(None) };
+
         let reply: ServerEnvelope = serde_json::from_str(&line)
             .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
         match reply.what {

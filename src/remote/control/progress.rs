@@ -33,6 +33,7 @@ impl CommandTracker {
         let mut lines = Vec::new();
         // A service that has just started does not list the commands yet.
         let Some(listed) = &status.commands else { return lines };
+
         for id in std::mem::take(&mut self.follow) {
             let before = self.known.get(&id);
             let command = match (listed.iter().find(|command| command.id == id), before) {
@@ -42,6 +43,7 @@ impl CommandTracker {
                 // If it was never listed, it ended at once and there is nothing to print.
                 (None, None) => continue,
             };
+
             let has_changed = before.is_none_or(|before| before.sentence != command.sentence);
             let repeats_entry =
                 self.last_entry.as_ref().is_some_and(|line| line.starts_with(&command.sentence));
@@ -49,9 +51,11 @@ impl CommandTracker {
             if has_changed && !repeats_entry && goes_well {
                 lines.push(with_remedy(&command));
             }
+
             self.known.insert(id.clone(), command);
             self.follow.push(id);
         }
+
         lines
     }
 
@@ -62,6 +66,7 @@ impl CommandTracker {
         if !is_followed {
             return None;
         }
+
         let line = entry.describe();
         self.last_entry = Some(line.clone());
         Some(line)
@@ -69,13 +74,16 @@ impl CommandTracker {
 
     /// One short line with the present step, which a terminal overwrites.
     pub fn status_line(&self, now: Timestamp) -> String {
-        let under_way =
-            self.known.values().filter(|command| command.state == CommandState::UnderWay);
-        let describe = |command: &CommandView| {
-            let elapsed = Duration::try_from(now.duration_since(command.since)).unwrap_or_default();
-            format!("{} ({} so far)", command.sentence, about(elapsed))
-        };
-        under_way.map(describe).collect::<Vec<_>>().join(" · ")
+        self.known
+            .values()
+            .filter(|command| command.state == CommandState::UnderWay)
+            .map(|command| {
+                let elapsed =
+                    Duration::try_from(now.duration_since(command.since)).unwrap_or_default();
+                format!("{} ({} so far)", command.sentence, about(elapsed))
+            })
+            .collect::<Vec<_>>()
+            .join(" · ")
     }
 
     /// The commands that were not carried out; `None` while any command is still under way.
@@ -167,11 +175,14 @@ mod tests {
         let waking = || command(CommandState::UnderWay, "waking host3");
         let others = CommandView { id: "down host2".into(), ..waking() };
         assert_eq!(progress.update(&status(Some(vec![others, waking()]))), ["waking host3"]);
+
         assert_eq!(progress.status_line(at(40)), "waking host3 (40 s so far)");
+
         // The service has just started again, and then goes on.
         assert!(progress.update(&status(None)).is_empty());
         assert!(progress.update(&status(Some(vec![waking()]))).is_empty());
         assert!(progress.unfulfilled().is_none());
+
         let done = command(CommandState::Done, "host3 is on and ready");
         assert_eq!(progress.update(&status(Some(vec![done]))), ["host3 is on and ready"]);
         assert_eq!(progress.unfulfilled(), Some(vec![]));
@@ -181,7 +192,9 @@ mod tests {
     fn a_command_that_the_service_no_longer_knows_is_over() {
         let mut progress = CommandTracker::new(vec!["up host3 anna".into()]);
         progress.update(&status(Some(vec![command(CommandState::UnderWay, "waking host3")])));
+
         progress.update(&status(Some(vec![])));
+
         let undone = progress.unfulfilled().expect("nothing is under way");
         assert_eq!(undone[0].state, CommandState::Cancelled);
     }
@@ -192,6 +205,7 @@ mod tests {
         let guest = Some(Vmid(201));
         let desktop = CommandView { guest, ..command(CommandState::UnderWay, "waking host3") };
         progress.update(&status(Some(vec![desktop])));
+
         let moved = |from: &str, to: &str| Some([from.into(), to.into()]);
         for (kind, host, guest, moved, reported) in [
             ("host_ready", Some("host3"), None, None, true),

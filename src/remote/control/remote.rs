@@ -38,6 +38,7 @@ impl RemoteService {
                 "write it without a login or a query, such as https://spot.example.org",
             )
         })?;
+
         let mut authorization = HeaderValue::from_str(&format!("Bearer {}", token.reveal()))
             .map_err(|_| {
                 refused(
@@ -46,11 +47,16 @@ impl RemoteService {
                 )
             })?;
         authorization.set_sensitive(true);
+
         // A proxy could read the token of a request without TLS.
         let may_use_proxy = page.scheme() == "https" && !is_loopback(&page);
-        let builder = client(if may_use_proxy { Proxy::FromEnvironment } else { Proxy::Never });
-        let builder = builder.user_agent(USER_AGENT).connect_timeout(CONNECT_TIMEOUT);
-        let client = builder.build().map_err(|fault| unreached(&page, fault))?;
+        let proxy = if may_use_proxy { Proxy::FromEnvironment } else { Proxy::Never };
+        let client = client(proxy)
+            .user_agent(USER_AGENT)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .build()
+            .map_err(|fault| unreached(&page, fault))?;
+
         Ok(RemoteService { page, authorization, client })
     }
 
@@ -60,6 +66,7 @@ impl RemoteService {
         if url.scheme() != "http" || is_loopback(url) {
             return None;
         }
+
         let warning = format!(
             "Warning: the API token goes to {url} unencrypted, so others in the network can read it"
         );
@@ -69,9 +76,14 @@ impl RemoteService {
     /// Sends one request, and returns its answer for reading.
     pub(super) async fn send(&self, line: String) -> Result<RemoteAnswer, ControlError> {
         let url = &self.page;
-        let request = self.client.post(format!("{url}api/v1/control"));
-        let request = request.header(AUTHORIZATION, self.authorization.clone());
-        let sent = request.header(CONTENT_TYPE, "application/json").body(line).send();
+        let sent = self
+            .client
+            .post(format!("{url}api/v1/control"))
+            .header(AUTHORIZATION, self.authorization.clone())
+            .header(CONTENT_TYPE, "application/json")
+            .body(line)
+            .send();
+
         let took = Stopwatch::start();
         let sent = tokio::time::timeout(SILENT_AT_MOST, sent).await;
         match &sent {
@@ -81,6 +93,7 @@ impl RemoteService {
             }
             Ok(Err(_)) | Err(_) => tracing::debug!("request to SPOT_URL: failed after {took}"),
         }
+
         let response =
             sent.map_err(|_| ControlError::TimedOut)?.map_err(|fault| unreached(url, fault))?;
         let header = |name| response.headers().get(name).and_then(|value| value.to_str().ok());
@@ -93,6 +106,7 @@ impl RemoteService {
                 "if that is spot's page, write its address in SPOT_URL",
             ));
         }
+
         let not_from_spot = || {
             refused(
                 format!(
@@ -105,10 +119,12 @@ impl RemoteService {
         if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
             return Err(not_from_spot());
         }
+
         let mut answer = RemoteAnswer { response, unread: Vec::new() };
         if status.is_success() {
             return Ok(answer);
         }
+
         let first_line = answer.next_line().await?.unwrap_or_default();
         match serde_json::from_str(&first_line) {
             Ok(ServerEnvelope { what: ServerMessage::Error(trouble), .. }) => {
@@ -135,13 +151,17 @@ impl RemoteAnswer {
                 let line: Vec<u8> = self.unread.drain(..=searched + end).collect();
                 return Ok(Some(String::from_utf8_lossy(&line).into_owned()));
             }
+
             searched = self.unread.len();
             if searched > LINE_BYTES {
                 return Err(ControlError::Unexpected("a line without an end".into()));
             }
-            let chunk = tokio::time::timeout(SILENT_AT_MOST, self.response.chunk()).await;
-            let chunk = chunk.map_err(|late| broken(late.to_string()))?;
-            match chunk.map_err(|fault| broken(cause(fault)))? {
+
+            let chunk = tokio::time::timeout(SILENT_AT_MOST, self.response.chunk())
+                .await
+                .map_err(|late| broken(late.to_string()))?
+                .map_err(|fault| broken(cause(fault)))?;
+            match chunk {
                 Some(bytes) => self.unread.extend_from_slice(&bytes),
                 None => return Ok(None),
             }
@@ -157,6 +177,7 @@ fn page_address(text: &str) -> Option<Url> {
     if !is_http || has_login || url.query().is_some() || url.fragment().is_some() {
         return None;
     }
+
     let path = url.path().trim_end_matches('/');
     let path = format!("{}/", path.strip_suffix("/api/v1").unwrap_or(path));
     url.set_path(&path);

@@ -83,6 +83,7 @@ pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
         }
         std::fs::remove_file(path).map_err(|fault| cannot_open(path, &fault))?;
     }
+
     let listener = UnixListener::bind(path).map_err(|fault| cannot_open(path, &fault))?;
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o660))
         .map_err(|fault| cannot_open(path, &fault))?;
@@ -124,6 +125,7 @@ impl SocketFile {
         if self.file.is_some() && file_id(path) == self.file {
             return;
         }
+
         match bind(path) {
             Ok(listener) => {
                 tracing::warn!("the socket {} was gone, and was made again", path.display());
@@ -178,11 +180,13 @@ impl IdleConnections {
             queue.waiting.insert(number, close);
             number
         };
+
         let line = tokio::select! {
             biased;
             line = tokio::time::timeout(IDLE_TIMEOUT, next_line(read)) => line.ok().and_then(Result::ok),
             _ = closed => None,
         };
+
         self.queue().waiting.remove(&number);
         line
     }
@@ -204,6 +208,7 @@ impl ControlServer {
         let idle = IdleConnections::default();
         let mut socket = SocketFile::new(listener);
         let mut turns = self.published.clone();
+
         loop {
             let accepted = tokio::select! {
                 accepted = socket.listener.accept() => accepted,
@@ -220,11 +225,13 @@ impl ControlServer {
                     continue;
                 }
             };
+
             let slot = slots.clone().try_acquire_owned().ok();
             if slot.is_none() && !idle.close_longest_idle() {
                 tokio::spawn(refuse_connection(stream));
                 continue;
             }
+
             let control = self.clone();
             let idle = idle.clone();
             let slots = slots.clone();
@@ -245,6 +252,7 @@ impl ControlServer {
         let by = peer_user(&stream);
         let (read, mut write) = stream.into_split();
         let mut read = BufReader::new(read);
+
         loop {
             let line = match idle.next_line(&mut read).await {
                 Some(ReadLine::Whole(line)) => line,
@@ -260,6 +268,7 @@ impl ControlServer {
                 }
                 Some(ReadLine::End) | None => return,
             };
+
             let request = match parse_request(&line) {
                 Ok(request) => request,
                 Err(trouble) => match send_message(&mut write, ServerMessage::Error(trouble)).await
@@ -271,6 +280,7 @@ impl ControlServer {
             if request.what == ClientMessage::Follow(true) {
                 return self.stream_events(&mut read, &mut write).await;
             }
+
             let reply = self.answer(request.what, &by, request.confirmed).await;
             if send_message(&mut write, reply).await.is_err() {
                 return;
@@ -297,6 +307,7 @@ impl ControlServer {
             self.admin.send(AdminRequest { what, reply_to }).await.ok()?;
             reply.await.ok()
         };
+
         match tokio::time::timeout(TURN_WITHIN, answered).await {
             Ok(Some(Ok(document))) => ServerMessage::QueryResult(document),
             Ok(Some(Err(trouble))) => ServerMessage::Error(trouble),
@@ -323,6 +334,7 @@ impl ControlServer {
                 mpsc::error::TrySendError::Closed(_) => stopping(),
             };
         }
+
         match tokio::time::timeout(TURN_WITHIN, answered).await {
             Ok(Ok(reply)) => ServerMessage::CommandReply(reply),
             Ok(Err(_dropped)) => stopping(),
@@ -333,6 +345,7 @@ impl ControlServer {
     pub fn query(&self, query: Query) -> ServerMessage {
         let published = self.published.borrow().clone();
         let status = &published.status;
+
         let document = match query {
             Query::Status => {
                 let status = published.status_with_forecast();
@@ -398,6 +411,7 @@ impl ControlServer {
                 "spot check shows what is wrong with the policy files".to_owned(),
             )));
         };
+
         let from = from.unwrap_or(status.at);
         Ok(Agenda {
             doors: status.doors.clone(),
@@ -424,6 +438,7 @@ impl ControlServer {
     async fn stream_events(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
         let mut feed = self.feed();
         let mut ignored = [0u8; 1];
+
         loop {
             let event = tokio::select! {
                 biased;
@@ -513,6 +528,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     struct Versioned {
         v: u32,
     }
+
     let not_understood = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
     let versioned: Versioned = serde_json::from_slice(line).map_err(not_understood)?;
     if versioned.v != VERSION {
@@ -522,6 +538,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
                 .to_owned(),
         )));
     }
+
     let request: ClientEnvelope = serde_json::from_slice(line).map_err(not_understood)?;
     // A command has limits of its own, which the service judges with the command.
     if let ClientMessage::Query(Query::Agenda { from: Some(time), .. }) = &request.what
@@ -532,6 +549,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
             "name a time in the years 1970 to 8999".to_owned(),
         )));
     }
+
     Ok(request)
 }
 

@@ -16,7 +16,7 @@ use super::*;
 struct Fixture {
     _folder: tempfile::TempDir,
     path: PathBuf,
-    asks: mpsc::Receiver<Submission>,
+    submissions: mpsc::Receiver<Submission>,
     publications: watch::Sender<Arc<Published>>,
     entries: broadcast::Sender<EntryView>,
 }
@@ -45,9 +45,10 @@ fn entry(seq: u64) -> EntryView {
 fn fixture() -> Fixture {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("spot.sock");
-    let (mailbox, asks) = mpsc::channel(4);
+    let (mailbox, submissions) = mpsc::channel(4);
     let publications = watch::Sender::new(published(0));
     let entries = broadcast::Sender::new(16);
+
     let control = ControlServer {
         mailbox,
         published: publications.subscribe(),
@@ -63,8 +64,9 @@ fn fixture() -> Fixture {
         restart_check: Arc::new(|| None),
         admin: mpsc::channel(1).0,
     };
+
     tokio::spawn(control.serve(bind(&path).unwrap()));
-    Fixture { _folder: folder, path, asks, publications, entries }
+    Fixture { _folder: folder, path, submissions, publications, entries }
 }
 
 /// Sends raw bytes and returns the first line of the answer.
@@ -85,17 +87,22 @@ fn me() -> String {
 #[tokio::test]
 async fn a_command_reaches_the_service_with_its_user() {
     let mut fixture = fixture();
-    let ask = Command::Freeze { host: "host3".into() };
+    let command = Command::Freeze { host: "host3".into() };
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-    let (said, ()) = tokio::join!(client.submit(ask.clone(), true), async {
-        let asking = fixture.asks.recv().await.unwrap();
-        assert_eq!((&asking.command, asking.by, asking.confirmed), (&ask, me(), true));
+
+    let (reply, ()) = tokio::join!(client.submit(command.clone(), true), async {
+        let submission = fixture.submissions.recv().await.unwrap();
+        assert_eq!(
+            (&submission.command, submission.by, submission.confirmed),
+            (&command, me(), true)
+        );
         let sentences = vec!["host3 is left exactly as it is".into()];
         let follow = vec![];
-        asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
+        submission.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
     });
+
     assert!(
-        matches!(said.unwrap(), CommandReply::Accepted { sentences, .. } if sentences.len() == 1)
+        matches!(reply.unwrap(), CommandReply::Accepted { sentences, .. } if sentences.len() == 1)
     );
 }
 
@@ -111,6 +118,7 @@ async fn a_deleted_socket_is_created_again_after_the_next_turn() {
     let fixture = fixture();
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
     client.query(Query::Status).await.unwrap();
+
     // First the socket is removed, then it is replaced by a stale one.
     for left in [false, true] {
         std::fs::remove_file(&fixture.path).unwrap();
@@ -121,6 +129,7 @@ async fn a_deleted_socket_is_created_again_after_the_next_turn() {
             ControlClient::connect(&fixture.path).await,
             Err(ControlError::NotRunning { .. })
         ));
+
         fixture.publications.send_replace(published(60));
         // Existing connections still work. The socket is checked between two of their answers.
         let mut again = ControlClient::connect(&fixture.path).await;
@@ -142,11 +151,14 @@ async fn clients_read_what_was_published() {
     let status: Status =
         serde_json::from_value(client.query(Query::Status).await.unwrap()).unwrap();
     assert_eq!(status, fixture.publications.borrow().status);
+
     fixture.publications.send_replace(published(60));
     let status = client.query(Query::Status).await.unwrap();
     assert_eq!(status["at"], "1970-01-01T00:01:00Z");
+
     let plan = client.query(Query::Plan).await.unwrap();
     assert_eq!(plan["version"], 1);
+
     let history = Query::History { host: Some("host3".into()), since: None, limit: Some(3) };
     assert_eq!(client.query(history).await.unwrap()["entries"].as_array().unwrap().len(), 3);
 }
@@ -155,7 +167,7 @@ async fn clients_read_what_was_published() {
 async fn an_unavailable_document_is_an_error_with_a_remedy() {
     let fixture = fixture();
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-    let mut fault = async |look| client.query(look).await.unwrap_err();
+    let mut fault = async |query| client.query(query).await.unwrap_err();
     assert_eq!(
         fault(Query::Why { host: "host9".into() }).await.to_string(),
         "there is no host host9"
@@ -173,12 +185,14 @@ async fn a_follower_gets_the_status_and_then_all_events_in_order() {
     let mut following = client.follow().await.unwrap();
     let first = following.next().await.unwrap().unwrap();
     assert!(matches!(first, FeedEvent::Status(status) if status.at == Timestamp::UNIX_EPOCH));
+
     fixture.entries.send(entry(7)).unwrap();
     fixture.publications.send_replace(published(60));
     assert!(
         matches!(following.next().await.unwrap(), Some(FeedEvent::Entry(entry)) if entry.seq == 7)
     );
     assert!(matches!(following.next().await.unwrap(), Some(FeedEvent::Status(_))));
+
     drop(fixture.publications);
     assert!(following.next().await.unwrap().is_none(), "the service ended");
 }
@@ -206,6 +220,7 @@ async fn invalid_bytes_get_an_error_message() {
         assert!(line.contains(expected), "{line}");
         assert!(line.contains(r#""remedy":"#), "{line}");
     }
+
     let nested = r#"{"v":1,"look":"#.to_owned() + &"[".repeat(50_000) + "\n";
     assert!(raw(&fixture, nested.as_bytes()).await.contains("is not understood"));
 }
@@ -223,6 +238,7 @@ async fn a_connection_continues_after_an_invalid_request() {
     let mut stream = BufReader::new(UnixStream::connect(&fixture.path).await.unwrap());
     let both = b"nonsense\n{\"v\":1,\"look\":{\"at\":\"plan\"}}\n";
     stream.get_mut().write_all(both).await.unwrap();
+
     let mut lines = stream.lines();
     assert!(lines.next_line().await.unwrap().unwrap().contains("error"));
     assert!(lines.next_line().await.unwrap().unwrap().contains(r#""seen":{"#));
@@ -238,8 +254,10 @@ async fn excess_connections_are_refused_until_one_closes() {
         following.next().await.unwrap();
         peers.push(following);
     }
+
     let line = raw(&fixture, b"").await;
     assert!(line.contains("32 connections to the service are open already"), "{line}");
+
     drop(peers.pop());
     // The slot is free once the service has noticed the disconnect.
     let client = loop {
@@ -252,7 +270,7 @@ async fn excess_connections_are_refused_until_one_closes() {
     drop(client);
 }
 
-/// Silent clients and those that think about a question; the longest silent one gives way.
+/// A client is silent while its user considers a prompt. The longest idle one is closed first.
 #[tokio::test]
 async fn silent_connections_hold_up_nobody() {
     let fixture = fixture();
@@ -260,6 +278,7 @@ async fn silent_connections_hold_up_nobody() {
     for _ in 0..PEERS {
         silent.push(BufReader::new(UnixStream::connect(&fixture.path).await.unwrap()));
     }
+
     for _ in 0..2 * PEERS {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         client.query(Query::Plan).await.unwrap();
@@ -269,6 +288,7 @@ async fn silent_connections_hold_up_nobody() {
         };
         silent.push(stream);
     }
+
     let mut line = String::new();
     assert_eq!(silent[0].read_line(&mut line).await.unwrap(), 0, "the first one gave way");
 }
@@ -276,25 +296,27 @@ async fn silent_connections_hold_up_nobody() {
 #[tokio::test]
 async fn a_full_queue_and_a_stopped_service_are_reported() {
     let mut fixture = fixture();
-    let ask = Command::Unfreeze { host: "host3".into() };
+    let command = Command::Unfreeze { host: "host3".into() };
     let mut waiting = Vec::new();
     for _ in 0..4 {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-        let ask = ask.clone();
-        waiting.push(tokio::spawn(async move { client.submit(ask, false).await }));
+        let command = command.clone();
+        waiting.push(tokio::spawn(async move { client.submit(command, false).await }));
     }
-    while fixture.asks.len() < 4 {
+    while fixture.submissions.len() < 4 {
         tokio::task::yield_now().await;
     }
+
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-    let full = client.submit(ask.clone(), false).await.unwrap_err();
+    let full = client.submit(command.clone(), false).await.unwrap_err();
     assert_eq!(full.to_string(), "too many requests at once");
-    fixture.asks.close();
-    while fixture.asks.recv().await.is_some() {}
+
+    fixture.submissions.close();
+    while fixture.submissions.recv().await.is_some() {}
     for waiting in waiting {
         assert_eq!(waiting.await.unwrap().unwrap_err().to_string(), "the service is stopping");
     }
-    let stopped = client.submit(ask, false).await.unwrap_err();
+    let stopped = client.submit(command, false).await.unwrap_err();
     assert_eq!(stopped.to_string(), "the service is stopping");
 }
 

@@ -67,8 +67,9 @@ impl Topics {
     }
 
     pub fn is_announcement(&self, topic: &str) -> bool {
-        let below = topic.strip_prefix(&self.discovery).and_then(|rest| rest.strip_prefix('/'));
-        below.is_some_and(|below| {
+        let below_prefix =
+            topic.strip_prefix(&self.discovery).and_then(|rest| rest.strip_prefix('/'));
+        below_prefix.is_some_and(|below| {
             let parts: Vec<&str> = below.split('/').collect();
             parts.len() == 4 && parts[1] == self.node && parts[3] == "config"
         })
@@ -91,6 +92,7 @@ impl Topics {
             self.announce_host(&mut messages, host, &state, switches && host.may_sleep());
             messages.insert(state, host_state(status, host, clock).to_string());
         }
+
         let state = self.cluster_state();
         self.announce_cluster(&mut messages, &state);
         messages.insert(state, self.cluster_payload(status, clock).to_string());
@@ -110,6 +112,7 @@ impl Topics {
         let mut announced = self.entity(&slug, &name, state);
         announced["value_template"] = json!("{{ value_json.on }}");
         announced["json_attributes_topic"] = json!(state);
+
         if is_switch {
             announced["command_topic"] = json!(self.command(&host.name));
             announced["icon"] = json!("mdi:server");
@@ -124,6 +127,7 @@ impl Topics {
         } else {
             announced["device_class"] = json!("running");
         }
+
         let component = if is_switch { "switch" } else { "binary_sensor" };
         messages.insert(self.announcement(component, &slug), announced.to_string());
     }
@@ -176,11 +180,15 @@ impl Topics {
     }
 
     fn cluster_payload(&self, status: &Status, clock: &LocalClock) -> Value {
-        let problems = status.warnings().take(LISTED_AT_MOST);
-        let problems = problems.map(|problem| clock.localised(&escaped(&problem.sentence)));
+        let problems: Vec<_> = status
+            .warnings()
+            .take(LISTED_AT_MOST)
+            .map(|problem| clock.localised(&escaped(&problem.sentence)))
+            .collect();
+
         json!({
             "problems": status.warnings().count(),
-            "about_problems": { "sentences": Vec::from_iter(problems) },
+            "about_problems": { "sentences": problems },
             "quorate": on_or_off(status.quorate),
             "trouble": on_or_off(Some(status.trouble.is_some())),
             "spare": or_unknown(status.votes.spare.map(|spare| json!(spare))),
@@ -204,13 +212,18 @@ impl Topics {
 }
 
 fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
-    let commands = status.commands.iter().flatten().filter(|command| command.host == host.name);
-    let newest = commands.max_by_key(|command| command.since);
+    let newest = status
+        .commands
+        .iter()
+        .flatten()
+        .filter(|command| command.host == host.name)
+        .max_by_key(|command| command.since);
     let state = &host.state;
     let is_on = match state {
         StateCode::Unknown | StateCode::Other(_) => None,
         known => Some(!known.is_down()),
     };
+
     json!({
         "on": on_or_off(is_on),
         "state": state,
@@ -272,8 +285,8 @@ mod tests {
     fn a_hostile_name_cannot_change_the_topic() {
         assert_eq!(slug("pve-3"), "pve-3");
         assert_eq!(slug("a/+#\n"), "a_2f__2b__23__a_");
-        let names = Topics::of("home", "homeassistant");
-        assert_eq!(names.command(&"a/b".into()), "spot_home/host/a_2f_b/set");
+        let topics = Topics::of("home", "homeassistant");
+        assert_eq!(topics.command(&"a/b".into()), "spot_home/host/a_2f_b/set");
     }
 
     #[test]
@@ -284,7 +297,9 @@ mod tests {
         status.hosts = vec![host];
         let zone = jiff::tz::TimeZone::get("Europe/Berlin").unwrap();
         let clock = LocalClock { now: status.at, zone };
+
         let messages = Topics::of("home", "ha").messages(&status, &clock, true);
+
         let sensor = &messages["ha/sensor/spot_home/host3_answer/config"];
         assert!(sensor.contains(r#""state_topic":"spot_home/host/host3/answer""#), "{sensor}");
         let state = &messages["spot_home/host/host3/state"];
@@ -302,9 +317,11 @@ mod tests {
             });
             status.problems.push(serde_json::from_value(problem).unwrap());
         }
+
         let zone = jiff::tz::TimeZone::get("Europe/Berlin").unwrap();
         let clock = LocalClock { now: status.at, zone };
         let messages = Topics::of("home", "ha").messages(&status, &clock, false);
+
         let read = |topic: &str| serde_json::from_str::<Value>(&messages[topic]).unwrap();
         let sensor = read("ha/sensor/spot_home/problems/config");
         assert_eq!(sensor["value_template"], "{{ value_json.problems }}");
@@ -315,7 +332,7 @@ mod tests {
 
     #[test]
     fn only_its_own_announcements_are_removed() {
-        let names = Topics::of("home", "ha/discovery");
+        let topics = Topics::of("home", "ha/discovery");
         for (topic, own) in [
             ("ha/discovery/switch/spot_home/host3/config", true),
             ("ha/discovery/switch/spot_other/host3/config", false),
@@ -323,7 +340,7 @@ mod tests {
             ("ha/discovery/switch/spot_home/host3/x/config", false),
             ("ha/switch/spot_home/host3/config", false),
         ] {
-            assert_eq!(names.is_announcement(topic), own, "{topic}");
+            assert_eq!(topics.is_announcement(topic), own, "{topic}");
         }
     }
 

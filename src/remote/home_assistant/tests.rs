@@ -18,11 +18,12 @@ struct Broker {
 }
 
 impl Broker {
-    /// `None` if mosquitto is not installed, with a message.
+    /// Starts mosquitto on a free port.
     async fn start() -> Broker {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
         drop(listener);
+
         let folder = tempfile::tempdir().unwrap();
         let process = Broker::run(port, &folder).await.expect("mosquitto runs");
         Broker { port, folder, process }
@@ -32,8 +33,8 @@ impl Broker {
         let file = folder.path().join("mosquitto.conf");
         let text = format!("listener {port} 127.0.0.1\nallow_anonymous true\n");
         std::fs::write(&file, text).unwrap();
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        let mut path = path.into_string().unwrap();
+
+        let mut path = std::env::var_os("PATH").unwrap_or_default().into_string().unwrap();
         path += ":/usr/sbin";
         let mut process = tokio::process::Command::new("mosquitto")
             .env("PATH", path)
@@ -44,6 +45,7 @@ impl Broker {
             .kill_on_drop(true)
             .spawn()
             .ok()?;
+
         let mut lines = BufReader::new(process.stderr.take().unwrap()).lines();
         while let Some(line) = lines.next_line().await.unwrap() {
             if line.contains("running") {
@@ -74,17 +76,18 @@ impl Watcher {
         let (client, mut connection) = AsyncClient::new(options, 100);
         let held: Rc<RefCell<BTreeMap<String, String>>> = Rc::default();
         let (notify, news) = mpsc::channel(1_000);
-        let own = client.clone();
-        let knows = held.clone();
+
+        let subscriber = client.clone();
+        let payloads = held.clone();
         tokio::task::spawn_local(async move {
             loop {
                 match connection.poll().await {
                     Ok(Event::Incoming(Packet::ConnAck(_))) => {
-                        own.try_subscribe("#", QoS::AtLeastOnce).unwrap();
+                        subscriber.try_subscribe("#", QoS::AtLeastOnce).unwrap();
                     }
                     Ok(Event::Incoming(Packet::Publish(message))) => {
                         let text = String::from_utf8(message.payload.to_vec()).unwrap();
-                        knows.borrow_mut().insert(message.topic, text);
+                        payloads.borrow_mut().insert(message.topic, text);
                         if notify.send(()).await.is_err() {
                             return;
                         }
@@ -94,6 +97,7 @@ impl Watcher {
                 }
             }
         });
+
         Watcher { client, held, news }
     }
 
@@ -112,6 +116,7 @@ impl Watcher {
                 self.news.recv().await.expect("the watcher goes on");
             }
         };
+
         // Longer than any pause between attempts in these tests.
         let limit = Duration::from_secs(60);
         let ended = tokio::time::timeout(limit, waited).await;
@@ -145,7 +150,7 @@ fn all() -> Vec<HostView> {
 /// The parts of the service that the assistant uses.
 struct Fixture {
     publications: watch::Sender<Arc<Published>>,
-    asks: mpsc::Receiver<Submission>,
+    submissions: mpsc::Receiver<Submission>,
     work: tokio::task::JoinHandle<()>,
 }
 
@@ -158,10 +163,10 @@ impl Fixture {
             discovery: "homeassistant".into(),
             switches,
         };
-        let (mailbox, asks) = mpsc::channel(8);
+        let (mailbox, submissions) = mpsc::channel(8);
         let (publications, seen) = watch::channel(published(Vec::new()));
         let work = serve(settings, "home".into(), mailbox, seen);
-        Fixture { publications, asks, work: tokio::task::spawn_local(work) }
+        Fixture { publications, submissions, work: tokio::task::spawn_local(work) }
     }
 }
 
@@ -180,6 +185,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, true);
         let mut watcher = Watcher::connect(broker.port);
+
         fixture.publications.send_replace(published(all()));
         watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         watcher.until("a cluster", |broker| broker.json("spot_home/cluster")["spare"] == 1).await;
@@ -188,6 +194,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let announced = watcher.json(SWITCH);
         assert_eq!(announced["command_topic"], "spot_home/host/host3/set");
         assert_eq!(announced["availability_topic"], "spot_home/online");
+
         // A host that is always on is not a switch.
         assert_eq!(watcher.text("homeassistant/switch/spot_home/host1/config"), "");
         let shown = watcher.json("homeassistant/binary_sensor/spot_home/host1/config");
@@ -197,13 +204,16 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .client
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "ON")
             .unwrap();
-        let asking = fixture.asks.recv().await.unwrap();
-        let Command::Up { hosts, .. } = &asking.command else { panic!("{:?}", asking.command) };
-        assert_eq!((hosts[0].as_str(), asking.by.as_str()), ("host3", BY));
-        assert!(!asking.confirmed, "in rehearse nothing is done by a switch");
+        let submission = fixture.submissions.recv().await.unwrap();
+        let Command::Up { hosts, .. } = &submission.command else {
+            panic!("{:?}", submission.command)
+        };
+        assert_eq!((hosts[0].as_str(), submission.by.as_str()), ("host3", BY));
+        assert!(!submission.confirmed, "in rehearse nothing is done by a switch");
+
         let sentences = vec!["host3 is wanted awake".into()];
         let follow = Vec::new();
-        asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
+        submission.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
         let answer = "spot_home/host/host3/answer";
         watcher.until("an answer", |broker| broker.text(answer) == "host3 is wanted awake").await;
 
@@ -211,11 +221,12 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .client
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "OFF")
             .unwrap();
-        let asking = fixture.asks.recv().await.unwrap();
-        assert!(matches!(asking.command, Command::Down { .. }));
+        let submission = fixture.submissions.recv().await.unwrap();
+        assert!(matches!(submission.command, Command::Down { .. }));
+
         let sentence = "its votes are needed".to_owned();
         let remedy = "wake host2".into();
-        asking.reply_to.unwrap().send(CommandReply::Refused { sentence, remedy }).unwrap();
+        submission.reply_to.unwrap().send(CommandReply::Refused { sentence, remedy }).unwrap();
         let refused = "refused: its votes are needed; wake host2";
         watcher.until("a refusal", |broker| broker.text(answer) == refused).await;
 
@@ -232,9 +243,11 @@ fn commands_are_ignored_unless_switching_is_allowed() {
         let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, false);
         let mut watcher = Watcher::connect(broker.port);
+
         fixture.publications.send_replace(published(all()));
         watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         assert_eq!(watcher.text(SWITCH), "");
+
         watcher
             .client
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "ON")
@@ -242,10 +255,11 @@ fn commands_are_ignored_unless_switching_is_allowed() {
         watcher
             .until("the command", |broker| broker.text("spot_home/host/host3/set") == "ON")
             .await;
+
         // If the earlier command were accepted, it would arrive before this later state.
         fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
         watcher.until("a later state", |broker| broker.json(STATE)["on"] == "ON").await;
-        assert!(fixture.asks.try_recv().is_err());
+        assert!(fixture.submissions.try_recv().is_err());
     });
 }
 
@@ -262,12 +276,14 @@ fn a_retained_command_is_ignored() {
         watcher
             .until("the command", |broker| broker.text("spot_home/host/host3/set") == "ON")
             .await;
+
         let mut fixture = Fixture::open(broker.port, true);
         fixture.publications.send_replace(published(all()));
         watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
+
         fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
         watcher.until("a later state", |broker| broker.json(STATE)["on"] == "ON").await;
-        assert!(fixture.asks.try_recv().is_err());
+        assert!(fixture.submissions.try_recv().is_err());
     });
 }
 
@@ -277,6 +293,7 @@ fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
     in_time(async {
         let broker = Broker::start().await;
         let mut watcher = Watcher::connect(broker.port);
+
         // Retained by an earlier run that still had a host9, and by another program.
         let old = "homeassistant/switch/spot_home/host9/config";
         let other = "homeassistant/switch/other/lamp/config";
@@ -286,10 +303,12 @@ fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
         watcher
             .until("what was", |broker| broker.text(old) == "{}" && broker.text(other) == "{}")
             .await;
+
         let fixture = Fixture::open(broker.port, true);
         fixture.publications.send_replace(published(all()));
         watcher.until("a switch", |broker| !broker.text(SWITCH).is_empty()).await;
         watcher.until("the old one", |broker| broker.text(old).is_empty()).await;
+
         fixture.publications.send_replace(published(vec![host("host1", "low", "awake")]));
         watcher.until("the new one", |broker| broker.text(SWITCH).is_empty()).await;
         assert_eq!(watcher.text(other), "{}");
@@ -305,6 +324,7 @@ fn everything_is_published_again_after_a_broker_restart() {
         fixture.publications.send_replace(published(all()));
         let mut before = Watcher::connect(broker.port);
         before.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
+
         // The broker keeps nothing over a restart, so these messages were published again.
         broker.restart().await;
         let mut after = Watcher::connect(broker.port);

@@ -53,9 +53,11 @@ impl Backlog {
         let excess = saved.waiting.len().saturating_sub(2 * QUEUE);
         saved.waiting.drain(..excess);
         saved.losses += excess;
+
         let saved = RefCell::new(saved);
         let backlog = Backlog { file: Some(file), channel, saved, faults, ..Backlog::default() };
         backlog.report_failure();
+
         // The owner may just have corrected the token.
         backlog.retry_last_dropped();
         backlog

@@ -35,6 +35,7 @@ impl ExtraHourOffer {
         if status.mode != ModeCode::Act {
             return None;
         }
+
         let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
         let goes_off = match alert.key.topic {
             AlertTopic::Sleeps => host.reasons_end(),
@@ -69,6 +70,7 @@ impl LinkMaker {
         let (reply_to, reply) = oneshot::channel();
         let submission =
             Submission { command, by: String::new(), confirmed: false, reply_to: Some(reply_to) };
+
         let answered = async {
             self.mailbox.send(submission).await.ok()?;
             reply.await.ok()
@@ -78,6 +80,7 @@ impl LinkMaker {
             Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
             Ok(_) | Err(_) => "the service did not respond".to_owned(),
         };
+
         let warning =
             format!("a notification about {} is sent without its link: {why}", offer.host);
         tracing::warn!("{}", escaped(&warning));

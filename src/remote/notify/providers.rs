@@ -122,6 +122,7 @@ impl Provider {
                 if !actions.is_empty() {
                     body["actions"] = actions.into();
                 }
+
                 let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
                 post(server.reveal(), token.map(|token| ("authorization", token)), body.to_string())
                     .await
@@ -161,6 +162,7 @@ fn truncated(text: &str, most: usize) -> Cow<'_, str> {
     if text.len() <= most {
         return Cow::Borrowed(text);
     }
+
     let start = &text[..text.floor_char_boundary(most)];
     let start = start.rsplit_once('\n').map_or(start, |(lines, _)| lines);
     Cow::Owned(format!("{start}\n… `spot status` shows all of it"))
@@ -209,6 +211,7 @@ pub(super) fn fill_template(template: &str, notice: &Notice) -> String {
         ("{title}", notice.title.clone()),
         ("{text}", notice.text_with_all_links()),
     ];
+
     let mut out = String::with_capacity(template.len() + notice.text.len());
     let mut rest = template;
     // A single pass over the template, so that a value containing `{text}` stays unchanged.
@@ -237,8 +240,12 @@ async fn post(
 ) -> Result<(), SendError> {
     let temporary = |why| SendError::Temporary(cause(why));
     // A new client each time: notices are rare, so open connections would be useless.
-    let client = client(Proxy::FromEnvironment).timeout(REQUEST_TIMEOUT).user_agent(USER_AGENT);
-    let client = client.build().map_err(temporary)?;
+    let client = client(Proxy::FromEnvironment)
+        .timeout(REQUEST_TIMEOUT)
+        .user_agent(USER_AGENT)
+        .build()
+        .map_err(temporary)?;
+
     let mut request = client.post(url).header("content-type", "application/json").body(body);
     if let Some((name, value)) = secret {
         let mut value = http::HeaderValue::from_str(&value)
@@ -246,8 +253,9 @@ async fn post(
         value.set_sensitive(true);
         request = request.header(name, value);
     }
-    let answer = request.send().await.map_err(temporary)?;
-    let status = answer.status();
+
+    let response = request.send().await.map_err(temporary)?;
+    let status = response.status();
     // Temporary refusals: too early, too many requests, timeout.
     let is_temporary = matches!(status.as_u16(), 408 | 425 | 429);
     match status {
@@ -292,6 +300,7 @@ impl Mail {
             .message_id(Some(self.message_id(notice)))
             .singlepart(SinglePart::plain(text))
             .map_err(|why| permanent(&why))?;
+
         let server = self.server.as_str();
         let mut transport = match self.tls {
             MailTls::Wrapped => AsyncSmtpTransport::<Tokio1Executor>::relay(server),
@@ -306,6 +315,7 @@ impl Mail {
             transport =
                 transport.credentials(Credentials::new(user.clone(), password.reveal().to_owned()));
         }
+
         match transport.build().send(message).await {
             Ok(_) => Ok(()),
             Err(why) if why.is_permanent() => Err(permanent(&why)),
@@ -329,6 +339,7 @@ pub async fn send_test(
         text: "This is a test notification from spot.".into(),
         offers: Vec::new(),
     };
+
     match tokio::time::timeout(super::SEND_TIMEOUT, provider.send(&notice)).await {
         Ok(sent) => sent.map_err(|why| why.to_string()),
         Err(_elapsed) => Err("it does not respond".into()),

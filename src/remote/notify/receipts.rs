@@ -46,6 +46,7 @@ fn file_name(Channel { provider, severity, only, .. }: &Channel) -> String {
         Provider::Webhook { url, .. } => url.reveal().to_owned(),
         Provider::Mail(mail) => mail.to.to_string(),
     };
+
     let digest = digest(&SHA256, format!("{recipient} {severity:?} {only:?}").as_bytes());
     let bytes = digest.as_ref();
     format!("sent-{}-{:02x}{:02x}.json", provider.name(), bytes[0], bytes[1])

@@ -51,19 +51,19 @@ fn missing(seconds: i64, state: &str) -> Status {
     status
 }
 
-fn way(severity: Severity, only: &[AlertKind], quiet: Option<(&str, &str)>) -> Channel {
-    let how = Provider::Ntfy {
+fn channel(severity: Severity, only: &[AlertKind], quiet: Option<(&str, &str)>) -> Channel {
+    let provider = Provider::Ntfy {
         server: Secret::new("https://ntfy.sh"),
         topic: Secret::new("t"),
         token: None,
     };
     let time = |text: &str| jiff::civil::Time::strptime("%H:%M", text).unwrap();
     let quiet = quiet.map(|(from, to)| QuietHours { from: time(from), to: time(to) });
-    Channel { provider: how, severity, only: only.to_vec(), quiet }
+    Channel { provider, severity, only: only.to_vec(), quiet }
 }
 
 fn outbox(severity: Severity) -> Outbox {
-    way(severity, &[], None).outbox(TimeZone::UTC)
+    channel(severity, &[], None).outbox(TimeZone::UTC)
 }
 
 fn listed(list: &mut ProblemList, mut status: Status) -> Status {
@@ -102,6 +102,7 @@ fn an_incident_is_reported_once_and_so_is_its_end() {
     let mut story = every(0..60, well);
     story.extend(every(60..900, |at| missing(at, "missing")));
     story.extend(every(900..2_000, |at| missing(at, "awake")));
+
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
         ["120 home: host3 stopped responding", "1020 home: over: host3 stopped responding",]
@@ -117,9 +118,11 @@ fn a_new_policy_error_or_a_source_unreachable_for_hours_is_reported() {
         status.policy.unreached = unreached.map(str::to_owned);
         status
     };
+
     let mut story = every(0..600, |at| policy(at, Some("line 3"), None));
     story.extend(every(600..1_200, |at| policy(at, Some("line 9"), None)));
     story.extend(every(1_200..40_000, |at| policy(at, None, Some("the token is refused"))));
+
     let refused = "home: a newer policy was refused, the last valid one stays:";
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
@@ -143,6 +146,7 @@ fn a_problem_of_less_than_a_minute_is_not_reported() {
     story.extend(every(60..600, |at| missing(at, "awake")));
     story.extend(every(600..640, |at| missing(at, "missing")));
     story.extend(every(660..900, |at| missing(at, "awake")));
+
     assert_eq!(describe(&mut outbox(Severity::Remark), story), [""; 0]);
 }
 
@@ -155,10 +159,12 @@ fn simultaneous_alerts_form_one_notice() {
     };
     let rest =
         |at| managed(at, "awake", &[hold("config_rose", "host2", "host2 would be thrown out")]);
+
     let mut outbox = outbox(Severity::Warning);
     let mut story = every(0..300, all);
     story.extend(every(300..900, rest));
     story.extend(every(900..1_200, well));
+
     let lines = describe(&mut outbox, story);
     assert_eq!(lines.len(), 2, "{lines:?}");
     assert!(lines[0].starts_with("0 ") && lines[0].ends_with("(and 2 more)"), "{lines:?}");
@@ -175,6 +181,7 @@ fn a_returning_alert_is_reported_again_during_its_incident() {
     story.extend(every(600..900, both));
     story.extend(every(900..1_200, |at| managed(at, "awake", &rose())));
     story.extend(every(1_200..1_500, well));
+
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
         [
@@ -194,6 +201,7 @@ fn repeated_wake_failures_form_one_incident() {
     story.extend(every(600..1_200, waking));
     story.extend(every(1_200..1_500, failing));
     story.extend(every(1_500..2_100, |at| managed(at, "awake", &[])));
+
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
         ["0 home: host3 did not wake", "1620 home: over: host3 did not wake",]
@@ -214,6 +222,7 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
     let mut list = ProblemList::default();
     let mut days = Vec::new();
     let mut policy = None;
+
     for mut status in after_one_failure("wake_failing", 30 * 24) {
         list.update(&mut status, Vec::new(), &[], policy.as_ref());
         assert_eq!(status.problems[0].accepted, policy.is_some());
@@ -227,6 +236,7 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
         }
         outbox.restart();
     }
+
     assert_eq!(days, [0, 7, 14]);
 }
 
@@ -239,6 +249,7 @@ fn only_a_gap_in_the_poll_keeps_a_problem_from_ending() {
         let service = ServiceState::new("home", Mode::Act, Here::Outside);
         let Status { gaps, poll_has_gap, .. } =
             Status::of(None, &seen, &Ledger::default(), &Plan::default(), &service);
+
         let mut story = every(0..300, |at| missing(at, "missing"));
         story.extend(every(300..900, |at| Status {
             gaps: gaps.clone(),
@@ -262,6 +273,7 @@ fn an_accepted_problem_hides_no_lost_backup() {
     let text = "hosts: { host1: { tier: low } }\naccept: [{ problem: wake_failing, of: host3 }]";
     let policy = spot_policy::text::must_read(text);
     let mut list = ProblemList::default();
+
     for (seconds, code, warnings) in [(0, "wake_failing", 0), (60, "backup_lost", 1)] {
         let mut status = managed(seconds, "resting", &[hold(code, "host3", "it failed")]);
         list.update(&mut status, Vec::new(), &[], Some(&policy));
@@ -277,15 +289,18 @@ fn a_failed_backup_whose_job_is_gone_is_not_declared_over() {
 #[test]
 fn a_restart_sends_again_only_what_has_not_arrived() {
     let folder = tempfile::tempdir().unwrap();
-    let channel = way(Severity::Warning, &[], None);
+    let channel = channel(Severity::Warning, &[], None);
+
     for (arrives, to_send) in [(false, 1), (true, 1), (true, 0)] {
         let mut outbox = channel.outbox(TimeZone::UTC);
         let mut receipts = Receipts::resume(folder.path(), &channel, &mut outbox);
         let backlog = Backlog::open(receipts.backlog_file(), "ntfy", TaskFaults::default());
+
         for title in describe(&mut outbox, after_one_failure("wake_failing", 2)) {
             backlog.add(&Notice { title, ..vanished() }, &TimeZone::UTC);
         }
         receipts.save(outbox.sent());
+
         assert_eq!(backlog.waiting().len(), to_send);
         if arrives {
             for notice in backlog.waiting() {
@@ -308,6 +323,7 @@ fn intended_states_are_no_alert_and_a_block_becomes_one_after_a_day() {
     let day = 24 * 3_600;
     let story = every(0..2 * day, |at| held(at, &patience));
     assert_eq!(describe(&mut outbox(Severity::Remark), story), [""; 0]);
+
     let stays = [hold("guest_stays", "host3", "guest 201 stays")];
     let story = every(0..2 * day, |at| held(at, &stays));
     assert_eq!(
@@ -324,6 +340,7 @@ fn a_host_that_stays_on_without_need_is_reported_in_the_same_night() {
         status.hosts[0].desired = Some(Wants::Off);
         Status { holds: vec![hold("guest_stays", "host3", "guest 201 stays")], ..status }
     });
+
     assert_eq!(describe(&mut outbox(Severity::Remark), night), ["21600 home: guest 201 stays"]);
 }
 
@@ -336,9 +353,10 @@ fn a_channel_gets_only_its_kinds_of_alerts() {
         })
     };
     let only = |kind| {
-        let way = way(Severity::Remark, &[kind], None);
-        describe(&mut way.outbox(TimeZone::UTC), story())
+        let channel = channel(Severity::Remark, &[kind], None);
+        describe(&mut channel.outbox(TimeZone::UTC), story())
     };
+
     assert_eq!(only(AlertKind::Hosts), ["60 home: host3 stopped responding"]);
     let policy = only(AlertKind::Policies);
     assert_eq!(policy, ["60 home: a newer policy was refused, the last valid one stays: line 3"]);
@@ -348,17 +366,19 @@ fn a_channel_gets_only_its_kinds_of_alerts() {
 /// The test begins at 10:00.
 #[test]
 fn in_quiet_hours_only_urgent_alerts_are_sent() {
-    let way = way(Severity::Remark, &[], Some(("22:00", "10:30")));
-    let mut outbox = way.outbox(TimeZone::UTC);
+    let channel = channel(Severity::Remark, &[], Some(("22:00", "10:30")));
+    let mut outbox = channel.outbox(TimeZone::UTC);
     let not_ready = hold("not_ready", "host2", "host2 is not ready");
     let wake = hold("wake_failing", "host3", "host3 did not wake");
     let trouble = ServiceTrouble { sentence: "the disk is full".into(), remedy: "free it".into() };
+
     let mut story = every(0..900, |at| held(at, std::slice::from_ref(&wake)));
     story.extend(every(900..1_200, |at| Status {
         trouble: Some(trouble.clone()),
         ..held(at, &[wake.clone(), not_ready.clone()])
     }));
     story.extend(every(1_200..3_000, |at| held(at, std::slice::from_ref(&not_ready))));
+
     assert_eq!(
         describe(&mut outbox, story),
         [
@@ -384,8 +404,9 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
         },
         ..well(seconds)
     };
+
     let mut berlin =
-        way(Severity::Remark, &[], None).outbox(TimeZone::get("Europe/Berlin").unwrap());
+        channel(Severity::Remark, &[], None).outbox(TimeZone::get("Europe/Berlin").unwrap());
     let title = "home: the commit \"shorter days\" by Ada is in force: the next power-off of \
                  host2 comes 2 h earlier, at 16:00";
     let lines = describe(&mut berlin, every(0..3_600, taken));
@@ -394,7 +415,7 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
     assert_eq!(warnings, [""; 0], "a good commit is no warning");
 
     // 10:00 in UTC: quiet for another hour.
-    let mut quiet = way(Severity::Remark, &[], Some(("09:00", "11:00"))).outbox(TimeZone::UTC);
+    let mut quiet = channel(Severity::Remark, &[], Some(("09:00", "11:00"))).outbox(TimeZone::UTC);
     let lines = describe(&mut quiet, every(0..7_200, taken));
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(lines[0].starts_with("3600 "), "{lines:?}");
@@ -429,6 +450,7 @@ fn a_filled_template_stays_valid_json() {
         offers: Vec::new(),
     };
     let template = r#"{"a": "{title}", "b": ["{text}", "{severity} {state} {at}", "{other}"]}"#;
+
     let read: Value = serde_json::from_str(&providers::fill_template(template, &notice)).unwrap();
     let time = "urgent over 2025-11-23T10:00:00Z";
     assert_eq!(read, json!({ "a": "a \"b\" {text}", "b": ["one\ntwo", time, "{other}"] }));
@@ -446,6 +468,7 @@ async fn server(
         for status in answers {
             let (mut stream, _) = listener.accept().await.unwrap();
             let mut reader = BufReader::new(&mut stream);
+
             let mut head = String::new();
             let mut length = 0;
             loop {
@@ -459,9 +482,11 @@ async fn server(
                 }
                 head += &line;
             }
+
             let mut body = vec![0; length];
             reader.read_exact(&mut body).await.unwrap();
             posts.push((head, serde_json::from_slice(&body).unwrap()));
+
             let answer = format!(
                 "HTTP/1.1 {status} x\r\nlocation: /elsewhere\r\ncontent-length: 0\r\n\
                  connection: close\r\n\r\n"
@@ -470,6 +495,7 @@ async fn server(
         }
         posts
     });
+
     (url, heard)
 }
 
@@ -501,6 +527,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
             token: Some(token()),
         };
         assert_eq!(ntfy.send(&vanished()).await, Ok(()));
+
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST / "), "{head}");
         assert!(head.contains("authorization: Bearer s3cret"), "{head}");
@@ -510,6 +537,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
         let (server_url, heard) = server(&[200]).await;
         let gotify = Provider::Gotify { server: Secret::new(server_url), token: token() };
         assert_eq!(gotify.send(&vanished()).await, Ok(()));
+
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /message "), "{head}");
         assert!(head.contains("x-gotify-key: s3cret"), "{head}");
@@ -526,6 +554,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
             token: None,
         };
         assert_eq!(webhook.send(&vanished()).await, Ok(()));
+
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /hook?a=b ") && !head.contains("authorization"), "{head}");
         assert_eq!(body, json!({ "said": "home: host3 vanished" }));
@@ -551,28 +580,32 @@ fn only_for_telegram_a_webhook_shortens_a_long_text() {
 #[test]
 fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
     in_time(async {
-        let after = async |answers: &'static [u16], again_after: &[u64]| {
+        let after = async |answers: &'static [u16], retry_pauses: &[u64]| {
             let (server, heard) = server(answers).await;
             let (queue, waiting) = mpsc::channel(1);
-            let told = NoticeCounts::default();
+            let counters = NoticeCounts::default();
             queue.send(vanished()).await.unwrap();
             drop(queue);
-            let how = Provider::Ntfy {
+
+            let provider = Provider::Ntfy {
                 server: Secret::new(server),
                 topic: Secret::new("t"),
                 token: None,
             };
-            deliver(how, vec![], waiting, told.clone(), Rc::default(), again_after).await;
+            deliver(provider, vec![], waiting, counters.clone(), Rc::default(), retry_pauses).await;
             heard.await.unwrap();
-            told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
+            counters.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
         };
+
         let outcomes = async |answers| after(answers, &[0, 0]).await;
         assert_eq!(outcomes(&[200]).await, [("told", 1)]);
         assert_eq!(outcomes(&[401]).await, [("refused", 1)]);
         assert_eq!(outcomes(&[500, 429, 200]).await, [("told", 1), ("tried_again", 2)]);
         assert_eq!(outcomes(&[503, 503, 503]).await, [("given_up", 1), ("tried_again", 2)]);
+
         // Redirects are not followed.
         assert_eq!(outcomes(&[302, 302, 302]).await, [("given_up", 1), ("tried_again", 2)]);
+
         // A proxy whose server is still starting answers 404 or 403.
         assert_eq!(outcomes(&[404, 403, 200]).await, [("told", 1), ("tried_again", 2)]);
         let often = after(&[404; 4], &[0; 8]).await;
@@ -589,13 +622,16 @@ fn a_lost_notice_is_mentioned_once_and_never_counts_as_delivered() {
             queue.send(vanished()).await.unwrap();
         }
         drop(queue);
-        let how =
+
+        let provider =
             Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
         let backlog = Rc::new(Backlog::default());
-        deliver(how, vec![], waiting, NoticeCounts::default(), backlog.clone(), &[]).await;
-        let posts = heard.await.unwrap().into_iter();
-        let mentions = posts.map(|(_, body)| body.to_string().contains("could not be sent"));
-        assert_eq!(Vec::from_iter(mentions), [false, true, false]);
+        deliver(provider, vec![], waiting, NoticeCounts::default(), backlog.clone(), &[]).await;
+
+        let posts = heard.await.unwrap();
+        let mentions: Vec<_> =
+            posts.iter().map(|(_, body)| body.to_string().contains("could not be sent")).collect();
+        assert_eq!(mentions, [false, true, false]);
         assert!(backlog.has_lost_any());
     });
 }
@@ -605,7 +641,8 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
     in_time(async {
         let (server, heard) = server(&[503, 503, 200, 200, 200]).await;
         let (queue, arriving) = mpsc::channel(QUEUE);
-        let how =
+
+        let provider =
             Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
         let titled = |title: &str, severity| Notice { title: title.into(), severity, ..vanished() };
         for notice in [
@@ -615,15 +652,17 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
         ] {
             queue.send(notice).await.unwrap();
         }
+
         // The pause is an hour; only an urgent notice ends it.
         tokio::task::spawn_local(deliver(
-            how,
+            provider,
             vec![],
             arriving,
             NoticeCounts::default(),
             Rc::default(),
             &[3_600, 3_600],
         ));
+
         let posts =
             tokio::time::timeout(SEND_TIMEOUT, heard).await.expect("no hour passes").unwrap();
         let titles: Vec<&Value> = posts.iter().map(|(_, body)| &body["title"]).collect();
@@ -635,23 +674,25 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
 async fn mail_server() -> (u16, tokio::task::JoinHandle<String>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let port = listener.local_addr().unwrap().port();
+
     let heard = tokio::task::spawn_local(async move {
         let (stream, _) = listener.accept().await.unwrap();
         let (reader, mut writer) = stream.into_split();
         let mut lines = BufReader::new(reader).lines();
-        let mut said = String::new();
-        let mut letter = false;
+        let mut dialogue = String::new();
+        let mut in_body = false;
+
         writer.write_all(b"220 here\r\n").await.unwrap();
         while let Ok(Some(line)) = lines.next_line().await {
-            said += &format!("{line}\n");
+            dialogue += &format!("{line}\n");
             let answer = match line.as_str() {
                 "." => {
-                    letter = false;
+                    in_body = false;
                     "250 taken\r\n"
                 }
-                _ if letter => continue,
+                _ if in_body => continue,
                 "DATA" => {
-                    letter = true;
+                    in_body = true;
                     "354 go on\r\n"
                 }
                 "QUIT" => "221 bye\r\n",
@@ -663,7 +704,7 @@ async fn mail_server() -> (u16, tokio::task::JoinHandle<String>) {
                 break;
             }
         }
-        said
+        dialogue
     });
     (port, heard)
 }
@@ -680,9 +721,10 @@ fn a_mail_has_all_required_headers() {
             to: "a@example.org".parse().unwrap(),
             login: Some(("spot".into(), Secret::new("s3cret"))),
         }));
+
         assert_eq!(mail.send(&vanished()).await, Ok(()));
-        let said = heard.await.unwrap();
-        assert!(!said.starts_with("EHLO ["), "a machine without a name: {said}");
+        let dialogue = heard.await.unwrap();
+        assert!(!dialogue.starts_with("EHLO ["), "a machine without a name: {dialogue}");
         for line in [
             "MAIL FROM:<spot@example.org>",
             "RCPT TO:<a@example.org>",
@@ -692,7 +734,7 @@ fn a_mail_has_all_required_headers() {
             "@example.org>\n",
             "AUTH PLAIN AHNwb3QAczNjcmV0",
         ] {
-            assert!(said.contains(line), "{line} is missing in {said}");
+            assert!(dialogue.contains(line), "{line} is missing in {dialogue}");
         }
     });
 }
@@ -709,6 +751,7 @@ fn no_mail_is_sent_without_tls_if_tls_is_required() {
             to: "a@example.org".parse().unwrap(),
             login: None,
         }));
+
         assert!(mail.send(&vanished()).await.is_err());
         assert!(!heard.await.unwrap().contains("MAIL FROM"));
     });
@@ -729,6 +772,7 @@ fn only_hosts_that_are_being_woken_are_reported_as_waking() {
         status.hosts[0].wake = serde_json::from_value(wake).unwrap();
         spot_service::alerts::states(&status).len()
     };
+
     assert_eq!(rescued(Value::Null), 0, "frozen, or without an address");
     let calls = json!({
         "since": at(0), "volleys": 1, "last_volley": null, "until": null, "usual_seconds": null
@@ -745,6 +789,7 @@ fn a_repeated_request_counts_as_not_yet_followed() {
         status
     };
     let asked = |minute: i64| missing(60 * minute, "leaving");
+
     let night = (0..10).map(ignores).chain((10..20).map(asked)).chain((20..30).map(ignores));
     let lines = told_of(night);
     assert_eq!(lines.len(), 1, "{lines:?}");
@@ -760,7 +805,8 @@ fn on_for(minute: i64, code: &str, until: Timestamp) -> Status {
     let reason = json!({ "code": code, "sentence": "why", "since": at(0), "until": until });
     let host = &mut status.hosts[0];
     host.reasons = vec![serde_json::from_value(reason).unwrap()];
-    (host.tier, host.proven) = (Some(spot_model::Tier::High), true);
+    host.tier = Some(spot_model::Tier::High);
+    host.proven = true;
     status
 }
 
@@ -770,6 +816,7 @@ fn a_lease_is_announced_once_half_an_hour_before_it_ends() {
     let lines = told_of(day("lease_awake"));
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(lines[0].starts_with(&(150 * 60).to_string()), "{lines:?}");
+
     let warnings = |code| describe(&mut outbox(Severity::Warning), day(code)).len();
     assert_eq!(warnings("lease_awake"), 0, "its holder knows the end, and no guest is stopped");
     assert_eq!(warnings("by_hand"), 1);
@@ -785,11 +832,13 @@ fn no_power_off_is_announced_that_will_not_happen() {
         }))
         .len()
     };
+
     assert_eq!(sent(|_| ()), 1);
     assert_eq!(sent(|status| status.hosts[0].frozen = true), 0);
     assert_eq!(sent(|status| status.hosts[0].draining = true), 0);
     assert_eq!(sent(|status| status.hosts[0].proven = false), 0);
     assert_eq!(sent(|status| status.mode = spot_messages::ModeCode::DryRun), 0);
+
     let found_later = |status: &mut Status| {
         let pool = json!({ "code": "pool", "sentence": "why", "until": null });
         if status.at > at(0) {
@@ -811,6 +860,7 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
             status.hosts[0].node = Some("host3".into());
             due_notices(&mut outbox, &listed(&mut list, status))
         });
+
         assert_eq!(notices[1][0].offers.len(), offers, "{standalone} {mode}");
     }
 }
@@ -823,14 +873,17 @@ fn a_link_is_a_button_in_ntfy_and_a_line_elsewhere() {
         link: Some(Secret::new(format!("https://spot.example.org/hour/key{number}"))),
     };
     let notice = Notice { offers: (1..=4).map(offer).collect(), ..vanished() };
+
     let first = "Keep host1 on for another hour: https://spot.example.org/hour/key1";
     assert!(providers::fill_template("{text}", &notice).contains(first));
     assert!(!format!("{notice:?}").contains("key1"));
+
     in_time(async {
         let (url, heard) = server(&[200]).await;
         let server = Secret::new(url);
         let topic = Secret::new("home");
         assert_eq!(Provider::Ntfy { server, topic, token: None }.send(&notice).await, Ok(()));
+
         let (_, body) = heard.await.unwrap().remove(0);
         let action = json!({ "action": "http", "label": "Keep host3 on for another hour",
             "url": "https://spot.example.org/hour/key3", "method": "POST", "clear": true });

@@ -72,6 +72,7 @@ async fn show(
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let Some(session) = &ctx.session else { return not_logged_in(&web) };
+
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
     if let Some(ends) = LaterEnds::of(&ctx, &action, &given) {
         ends.preselect(&mut given);
@@ -80,6 +81,7 @@ async fn show(
         let page = confirmation::page(&ctx, session, &action, &given, &Ok(refused));
         return (StatusCode::BAD_REQUEST, page).into_response();
     }
+
     let shown = preview(&web, action.command(&ctx, &given), &session.by).await;
     confirmation::page(&ctx, session, &action, &given, &shown)
 }
@@ -97,11 +99,13 @@ async fn confirm(
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
+
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
     if let Some(refused) = given.time_refusal(&ctx, &action) {
         let page = confirmation::page(&ctx, session, &action, &given, &Ok(refused));
         return (StatusCode::BAD_REQUEST, page).into_response();
     }
+
     let mut command = action.command(&ctx, &given);
     if action.only_ends_instruction()
         && let Some(ends) = &given.ends
@@ -119,6 +123,7 @@ async fn confirm(
             command = command.clone().leaving_others().unwrap_or(command);
         }
     }
+
     match submit(&web, command, &session.by).await {
         Ok(CommandReply::Accepted { .. }) => Redirect::to(&action.result_page()).into_response(),
         Ok(CommandReply::Refused { sentence, remedy }) => {
@@ -186,6 +191,7 @@ pub(super) async fn submit(
             )));
         }
     }
+
     match tokio::time::timeout(TURN_WITHIN, answered).await {
         Ok(Ok(reply)) => Ok(reply),
         Ok(Err(_dropped)) => Err(trouble(advice!(PAGE, "stopping"))),

@@ -39,6 +39,7 @@ async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response 
     let published = web.published();
     let link = published.links.valid(&LinkKey::given(key).digest(), published.status.at);
     let Some(link) = link else { return link_expired() };
+
     let question = format!("Another hour for {}?", link.host);
     let effect = "It stays on for one more hour, or is woken for it.";
     let body = html! {
@@ -70,6 +71,7 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
     } else {
         link_expired()
     };
+
     // The web app of ntfy sends this from its own site, and reports a failure without this header.
     ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")], answer).into_response()
 }
@@ -105,6 +107,7 @@ fn goes_off_soon(status: &Status, host: &HostView) -> Option<Timestamp> {
     if !is_managed || host.state != StateCode::On {
         return None;
     }
+
     let soon = status.at + OFFERED_BEFORE_SLEEP;
     // Another reason, such as the quorum, may follow the present ones.
     let stays_on = match host.next_switch {
@@ -149,8 +152,11 @@ pub(super) fn confirmation(ctx: &PageContext<'_>, host: &HostView, query: Option
 /// The end of the longest lease by which the user who is logged in keeps the host on.
 fn kept_on_by_user_until(ctx: &PageContext<'_>, host: &HostView) -> Option<Timestamp> {
     let user = &ctx.session.as_ref()?.by;
-    let leases = host.leases.iter().filter(|lease| lease.wants == Wants::On && lease.by == *user);
-    leases.filter_map(|lease| lease.until).max()
+    host.leases
+        .iter()
+        .filter(|lease| lease.wants == Wants::On && lease.by == *user)
+        .filter_map(|lease| lease.until)
+        .max()
 }
 
 #[derive(Deserialize)]
@@ -174,9 +180,11 @@ async fn press_button(
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
+
     let Some(host) = ctx.status().hosts.iter().find(|host| host.name.as_str() == name) else {
         return actions::not_found();
     };
+
     let goes_off = match given.goes_off {
         Some(shown) => Some(shown.min(ctx.status().at + OFFERED_BEFORE_SLEEP)),
         None => goes_off_soon(ctx.status(), host),
@@ -205,6 +213,7 @@ mod tests {
             "answering": null, "ready": null, "wake": null, "ahead": null
         }))
         .expect("a host");
+
         for (next_switch, expected) in [
             (NextSwitch::Off { at: at(20), certain: true }, Some(at(20))),
             (NextSwitch::Off { at: at(300), certain: true }, None),

@@ -51,17 +51,17 @@ pub(super) fn routes() -> Router<Web> {
 }
 
 /// The router itself refuses a path that is not UTF-8, and does so in plain text.
-async fn always_json(answer: Response) -> Response {
-    let kind = answer.headers().get(header::CONTENT_TYPE);
+async fn always_json(response: Response) -> Response {
+    let kind = response.headers().get(header::CONTENT_TYPE);
     let is_json = kind.is_some_and(|kind| kind == "application/json");
-    if answer.status() == StatusCode::BAD_REQUEST && !is_json {
+    if response.status() == StatusCode::BAD_REQUEST && !is_json {
         return ApiError::bad((
             "the path is not valid UTF-8".to_owned(),
             "write the name as the policy or PVE has it".to_owned(),
         ))
         .into_response();
     }
-    answer
+    response
 }
 
 async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {

@@ -15,6 +15,7 @@ pub(super) fn routes() -> Router<Web> {
     let file = |kind: &'static str, bytes: &'static [u8]| {
         get(move |headers: HeaderMap| async move { asset(&headers, kind, bytes) })
     };
+
     Router::new()
         .route("/style.css", file("text/css; charset=utf-8", STYLE.as_bytes()))
         .route("/live.js", file("text/javascript; charset=utf-8", include_bytes!("page/live.js")))
@@ -28,12 +29,14 @@ pub(super) fn routes() -> Router<Web> {
 /// never uses an old style sheet.
 fn asset(headers: &HeaderMap, kind: &'static str, bytes: &'static [u8]) -> Response {
     let digest = ring::digest::digest(&ring::digest::SHA256, bytes);
-    let print: String = digest.as_ref().iter().take(8).map(|byte| format!("{byte:02x}")).collect();
-    let tag = format!("\"{print}\"");
+    let hex: String = digest.as_ref().iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+    let tag = format!("\"{hex}\"");
+
     // A compressing proxy turns the tag into a weak one.
     let is_current = |given: &str| given == "*" || given.strip_prefix("W/").unwrap_or(given) == tag;
     let cached_tags = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
     let is_cached = cached_tags.is_some_and(|tags| tags.split(',').map(str::trim).any(is_current));
+
     let meta = [
         (header::CONTENT_TYPE, kind.to_owned()),
         (header::ETAG, tag),

@@ -80,8 +80,8 @@ pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
 
 /// The answer to an unauthorised request, with the header that RFC 9110 demands.
 pub(super) fn unauthorised(body: impl IntoResponse) -> Response {
-    let how = [(header::WWW_AUTHENTICATE, "Bearer realm=\"spot\"")];
-    (StatusCode::UNAUTHORIZED, how, body).into_response()
+    let challenge = [(header::WWW_AUTHENTICATE, "Bearer realm=\"spot\"")];
+    (StatusCode::UNAUTHORIZED, challenge, body).into_response()
 }
 
 /// Whether `from` is a proxy that `spot.yaml` names.
@@ -100,8 +100,14 @@ pub(super) fn forwarded_client(
     if !trusted(proxies, from) {
         return None;
     }
-    let values = headers.get_all("x-forwarded-for").iter().filter_map(|value| value.to_str().ok());
-    let mut chain: Vec<&str> = values.flat_map(|value| value.split(',')).map(str::trim).collect();
+
+    let mut chain: Vec<&str> = headers
+        .get_all("x-forwarded-for")
+        .iter()
+        .filter_map(|value| value.to_str().ok())
+        .flat_map(|value| value.split(','))
+        .map(str::trim)
+        .collect();
     while let Some(last) = chain.pop() {
         let last: IpAddr = last.parse().ok()?;
         if !trusted(proxies, last) {
@@ -171,6 +177,7 @@ impl Authenticator {
         if !wait.is_zero() {
             return Err(LoginRefusal::LockedOut(wait));
         }
+
         if password.is(given) {
             self.guesses.remove(&from);
             return Ok(());
@@ -183,6 +190,7 @@ impl Authenticator {
         let wait_of_address = self.guesses.get(&from).map_or(Duration::ZERO, |guesses| {
             (guesses.last + wait_after(guesses.wrong)).saturating_duration_since(now)
         });
+
         let is_recent = |at: &&Instant| now.saturating_duration_since(**at) < TOTAL_FAILURES_WITHIN;
         let recent_failures = self.latest_failures.iter().filter(is_recent).count();
         let wait_of_all = match self.latest_failures.front() {
@@ -191,19 +199,22 @@ impl Authenticator {
             }
             Some(_) | None => Duration::ZERO,
         };
+
         wait_of_address.max(wait_of_all)
     }
 
     fn record_failure(&mut self, from: IpAddr, now: Instant) {
         if !self.guesses.contains_key(&from) && self.guesses.len() >= GUESSERS {
             let oldest = self.guesses.iter().min_by_key(|(_, guesses)| guesses.last);
-            if let Some(oldest) = oldest.map(|(address, _)| *address) {
+            if let Some((&oldest, _)) = oldest {
                 self.guesses.remove(&oldest);
             }
         }
+
         let guesses = self.guesses.entry(from).or_insert(LoginAttempts { wrong: 0, last: now });
         guesses.wrong = guesses.wrong.saturating_add(1);
         guesses.last = now;
+
         self.latest_failures.push_back(now);
         while self.latest_failures.len() > TOTAL_FAILURES {
             self.latest_failures.pop_front();
@@ -214,10 +225,11 @@ impl Authenticator {
     pub(super) fn begin(&mut self, name: &str, now: Instant) -> String {
         if self.sessions.len() >= SESSIONS {
             let oldest = self.sessions.iter().enumerate().min_by_key(|(_, session)| session.used);
-            if let Some(place) = oldest.map(|(place, _)| place) {
-                self.sessions.remove(place);
+            if let Some((index, _)) = oldest {
+                self.sessions.remove(index);
             }
         }
+
         let cookie = random();
         let form = random();
         let session = Session {
@@ -238,6 +250,7 @@ impl Authenticator {
             let unused = now.saturating_duration_since(session.used);
             age < SESSION_LIFETIME && unused < SESSION_IDLE_LIMIT
         });
+
         let fingerprint = fingerprint(cookie(headers)?);
         let session =
             self.sessions.iter_mut().find(|session| session.fingerprint == fingerprint)?;
@@ -273,9 +286,12 @@ pub(super) fn set_cookie(value: &str, headers: &HeaderMap) -> String {
 }
 
 fn cookie(headers: &HeaderMap) -> Option<&str> {
-    let pairs = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
-    let mut pairs = pairs.flat_map(|value| value.split(';'));
-    pairs.find_map(|pair| pair.trim().strip_prefix(COOKIE)?.strip_prefix('='))
+    headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
+        .flat_map(|value| value.split(';'))
+        .find_map(|pair| pair.trim().strip_prefix(COOKIE)?.strip_prefix('='))
 }
 
 /// A hash: the time to compare two hashes reveals nothing about their input.
@@ -292,8 +308,11 @@ fn random() -> String {
 /// The name for the journal. It is marked as typed at the login, because all users share one
 /// password and can give any name.
 fn journal_name(name: &str) -> String {
-    let clean = name.chars().filter(|c| !spot_planner::status::needs_escape(*c));
-    let clean: String = clean.take(NAME_CHARACTERS).collect();
+    let clean: String = name
+        .chars()
+        .filter(|c| !spot_planner::status::needs_escape(*c))
+        .take(NAME_CHARACTERS)
+        .collect();
     spot_messages::web_user::recorded(clean.trim())
 }
 
@@ -323,11 +342,12 @@ mod tests {
     }
 
     fn headers(pairs: &[(&'static str, &str)]) -> HeaderMap {
-        let value = |value: &str| value.parse().expect("a header's value");
-        let pair = |(name, text): &(&'static str, &str)| {
-            (header::HeaderName::from_static(name), value(text))
-        };
-        pairs.iter().map(pair).collect()
+        pairs
+            .iter()
+            .map(|(name, text)| {
+                (header::HeaderName::from_static(name), text.parse().expect("a header's value"))
+            })
+            .collect()
     }
 
     const HOME: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 168, 1, 20));
@@ -335,84 +355,88 @@ mod tests {
     #[test]
     fn guessing_is_slowed_down_and_a_correct_login_after_a_typo_is_not() {
         let password = Secret::new("correct horse");
-        let mut guard = Authenticator::default();
+        let mut auth = Authenticator::default();
+
         for _ in 0..4 {
-            assert_eq!(
-                guard.check_login(&password, "wrong", HOME, at(0)),
-                Err(LoginRefusal::Wrong)
-            );
+            assert_eq!(auth.check_login(&password, "wrong", HOME, at(0)), Err(LoginRefusal::Wrong));
         }
-        assert_eq!(guard.check_login(&password, "correct horse", HOME, at(0)), Ok(()));
+        assert_eq!(auth.check_login(&password, "correct horse", HOME, at(0)), Ok(()));
+
         for _ in 0..5 {
-            assert_eq!(
-                guard.check_login(&password, "wrong", HOME, at(1)),
-                Err(LoginRefusal::Wrong)
-            );
+            assert_eq!(auth.check_login(&password, "wrong", HOME, at(1)), Err(LoginRefusal::Wrong));
         }
         let waits = |seconds| Err(LoginRefusal::LockedOut(Duration::from_secs(seconds)));
         // During the wait even the right password is refused, so that the answer reveals nothing.
-        assert_eq!(guard.check_login(&password, "correct horse", HOME, at(1)), waits(5));
-        assert_eq!(guard.check_login(&password, "wrong", HOME, at(6)), Err(LoginRefusal::Wrong));
-        assert_eq!(guard.check_login(&password, "wrong", HOME, at(6)), waits(10));
+        assert_eq!(auth.check_login(&password, "correct horse", HOME, at(1)), waits(5));
+        assert_eq!(auth.check_login(&password, "wrong", HOME, at(6)), Err(LoginRefusal::Wrong));
+        assert_eq!(auth.check_login(&password, "wrong", HOME, at(6)), waits(10));
+
         // Other addresses do not have to wait.
         let other = "192.168.1.21".parse().unwrap();
-        assert_eq!(guard.check_login(&password, "correct horse", other, at(6)), Ok(()));
+        assert_eq!(auth.check_login(&password, "correct horse", other, at(6)), Ok(()));
+
         for guess in 0..20 {
             let at = at(1_000 * (guess + 1));
-            assert_eq!(guard.check_login(&password, "wrong", HOME, at), Err(LoginRefusal::Wrong));
+            assert_eq!(auth.check_login(&password, "wrong", HOME, at), Err(LoginRefusal::Wrong));
         }
-        assert_eq!(guard.check_login(&password, "correct horse", HOME, at(20_000)), waits(900));
+        assert_eq!(auth.check_login(&password, "correct horse", HOME, at(20_000)), waits(900));
     }
 
     #[test]
     fn many_addresses_give_no_advantage_in_guessing() {
         let password = Secret::new("correct horse");
-        let mut guard = Authenticator::default();
+        let mut auth = Authenticator::default();
         let address = |n: u16| IpAddr::from([0x2001, 0xdb8, 0, n, 0, 0, 0, 1]);
+
         let guessed = (0..1_000)
             .filter(|n| {
-                guard.check_login(&password, "wrong", address(*n), at(0))
-                    == Err(LoginRefusal::Wrong)
+                auth.check_login(&password, "wrong", address(*n), at(0)) == Err(LoginRefusal::Wrong)
             })
             .count();
         assert_eq!(guessed, TOTAL_FAILURES);
+
         for n in 0..1_000 {
-            guard.record_failure(network(address(n)), at(u64::from(n)));
+            auth.record_failure(network(address(n)), at(u64::from(n)));
         }
-        assert!(guard.guesses.len() <= GUESSERS && guard.latest_failures.len() <= TOTAL_FAILURES);
+        assert!(auth.guesses.len() <= GUESSERS && auth.latest_failures.len() <= TOTAL_FAILURES);
+
         let neighbour = "2001:db8:0:999::beef".parse().unwrap();
         assert_eq!(network(neighbour), network("2001:db8:0:999::1".parse().unwrap()));
     }
 
     #[test]
     fn sessions_end_by_logout_inactivity_and_age_and_are_limited() {
-        let mut guard = Authenticator::default();
-        let first = guard.begin("anna\u{202e}", at(0));
+        let mut auth = Authenticator::default();
+        let first = auth.begin("anna\u{202e}", at(0));
         let with = |cookie: &str| headers(&[("cookie", &format!("a=b; {COOKIE}={cookie}"))]);
-        let session = guard.session(&with(&first), at(1)).expect("it was just begun");
+
+        let session = auth.session(&with(&first), at(1)).expect("it was just begun");
         assert_eq!(session.by, "anna (at the page)");
         assert!(
             session.has_token(&session.form)
                 && !session.has_token("")
                 && !session.has_token(&first)
         );
-        assert!(guard.session(&with("other"), at(1)).is_none());
-        assert!(guard.session(&headers(&[]), at(1)).is_none());
-        guard.end(&session);
-        assert!(guard.session(&with(&first), at(2)).is_none());
+        assert!(auth.session(&with("other"), at(1)).is_none());
+        assert!(auth.session(&headers(&[]), at(1)).is_none());
+
+        auth.end(&session);
+        assert!(auth.session(&with(&first), at(2)).is_none());
 
         let day = 24 * 3600;
-        let second = guard.begin("", at(0));
-        assert!(guard.session(&with(&second), at(8 * day)).is_none(), "not used for a week");
-        let third = guard.begin("", at(0));
+        let second = auth.begin("", at(0));
+        assert!(auth.session(&with(&second), at(8 * day)).is_none(), "not used for a week");
+
+        let third = auth.begin("", at(0));
         for days in 0..30 {
-            assert!(guard.session(&with(&third), at(days * day)).is_some(), "{days}");
+            assert!(auth.session(&with(&third), at(days * day)).is_some(), "{days}");
         }
-        assert!(guard.session(&with(&third), at(30 * day)).is_none(), "a month old");
+        assert!(auth.session(&with(&third), at(30 * day)).is_none(), "a month old");
+
         for n in 0..100 {
-            guard.begin("", at(n));
+            auth.begin("", at(n));
         }
-        assert_eq!(guard.sessions.len(), SESSIONS);
+        assert_eq!(auth.sessions.len(), SESSIONS);
     }
 
     #[test]
@@ -437,23 +461,28 @@ mod tests {
     fn only_the_last_address_added_by_a_trusted_proxy_counts() {
         let proxy: IpAddr = "127.0.0.1".parse().unwrap();
         let other: IpAddr = "192.168.1.9".parse().unwrap();
-        let asks = |from, said: &str| {
-            let told =
-                forwarded_client(&headers(&[("x-forwarded-for", said)]), from, &[proxy, other]);
-            told.map(|address| address.to_string()).unwrap_or_default()
+        let client_of = |from, forwarded: &str| {
+            forwarded_client(&headers(&[("x-forwarded-for", forwarded)]), from, &[proxy, other])
+                .map(|address| address.to_string())
+                .unwrap_or_default()
         };
-        assert_eq!(asks(proxy, "192.168.1.20"), "192.168.1.20");
-        assert_eq!(asks(proxy, "10.0.0.1, 192.168.1.20"), "192.168.1.20", "the rest is made up");
+
+        assert_eq!(client_of(proxy, "192.168.1.20"), "192.168.1.20");
         assert_eq!(
-            asks(proxy, "192.168.1.20, 192.168.1.9"),
+            client_of(proxy, "10.0.0.1, 192.168.1.20"),
+            "192.168.1.20",
+            "the rest is made up"
+        );
+        assert_eq!(
+            client_of(proxy, "192.168.1.20, 192.168.1.9"),
             "192.168.1.20",
             "one behind the other"
         );
-        assert_eq!(asks("::ffff:127.0.0.1".parse().unwrap(), "fd00::7"), "fd00::7");
+        assert_eq!(client_of("::ffff:127.0.0.1".parse().unwrap(), "fd00::7"), "fd00::7");
         for odd in ["", "nobody", "192.168.1.20, unknown", "127.0.0.1"] {
-            assert_eq!(asks(proxy, odd), "", "{odd}: then it counts for the proxy itself");
+            assert_eq!(client_of(proxy, odd), "", "{odd}: then it counts for the proxy itself");
         }
-        assert_eq!(asks(HOME, "10.0.0.1"), "", "a stranger says for whom it asks");
+        assert_eq!(client_of(HOME, "10.0.0.1"), "", "a stranger says for whom it asks");
         assert_eq!(forwarded_client(&headers(&[]), proxy, &[proxy]), None);
     }
 
@@ -486,6 +515,7 @@ mod tests {
             }
             assert_eq!(is_same_origin(&sent), ours, "{origin} {host} {site}");
         }
+
         assert!(!is_same_origin(&headers(&[("host", "pve1:8010")])), "no browser sends none");
     }
 
@@ -515,14 +545,17 @@ mod tests {
                 "cookie", "host", "origin", "sec-fetch-site", "x-forwarded-for",
                 "x-forwarded-proto", "authorization", "forwarded",
             ];
-            let pairs = names.iter().zip(&values);
-            let pairs: Vec<(&'static str, &str)> =
-                pairs.map(|(name, value)| (NAMES[*name], value.as_str())).collect();
+            let pairs: Vec<(&'static str, &str)> = names
+                .iter()
+                .zip(&values)
+                .map(|(name, value)| (NAMES[*name], value.as_str()))
+                .collect();
             let headers = headers(&pairs);
+
             assert!(Authenticator::default().session(&headers, at(0)).is_none());
             assert_eq!(forwarded_client(&headers, HOME, &[]), None);
-            let told = forwarded_client(&headers, HOME, &[HOME]);
-            assert!(told.is_none_or(|address| address != HOME));
+            let client = forwarded_client(&headers, HOME, &[HOME]);
+            assert!(client.is_none_or(|address| address != HOME));
             assert!(!is_same_origin(&headers) || headers.contains_key(header::ORIGIN));
             assert!(!set_cookie("abc", &headers).contains(['\r', '\n']));
         }

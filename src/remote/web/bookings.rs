@@ -24,6 +24,7 @@ pub(super) fn address(
         Wants::On => "book-on",
         Wants::Off => "book-off",
     };
+
     // The fields have no seconds, so the end is rounded up.
     let until = until.checked_add(Duration::from_secs(59)).unwrap_or(until);
     let [from, until] =
@@ -45,6 +46,7 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             ),
         ])
     };
+
     html! {
         @if ctx.offers_actions() && host.switchable() && let Some(proposals) = proposals() {
             p.book {
@@ -73,8 +75,12 @@ pub(super) fn fields(ctx: &PageContext<'_>, from: &str, until: &str) -> Markup {
 /// The bookings of one host, or of all. The element is there even without any, so that live
 /// updates can fill it.
 pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
-    let all = ctx.status().bookings.iter();
-    let shown = Vec::from_iter(all.filter(|booking| only.is_none_or(|host| booking.host == *host)));
+    let shown: Vec<_> = ctx
+        .status()
+        .bookings
+        .iter()
+        .filter(|booking| only.is_none_or(|host| booking.host == *host))
+        .collect();
     html! {
         div.notes id="bookings" data-live {
             @if !shown.is_empty() {
@@ -93,6 +99,7 @@ fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
     let cancel = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
     let what = format!("{} {}", escaped(booking.host.as_str()), booking.state());
     let times = ctx.period(booking.from, booking.until);
+
     html! {
         li {
             p {

@@ -206,8 +206,7 @@ fn pending_down<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandVi
     if !host.should_be_off() {
         return None;
     }
-    let mut commands = status.commands.iter().flatten();
-    commands.find(|command| {
+    status.commands.iter().flatten().find(|command| {
         command.host == host.name && command.want == CommandWant::Down && !command.has_ended()
     })
 }
@@ -223,6 +222,7 @@ pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(S
     if offer.verb == Verb::CancelBooking {
         return Some(("cancel the booking".to_owned(), "/week#bookings".to_owned()));
     }
+
     let label = match offer.verb.into() {
         // Messages offer `up` for when the host is off, so the label ignores the host's present
         // state.

@@ -26,8 +26,8 @@ pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 /// A fault that is listed above the cards needs only its title here.
 fn short_fault(ctx: &PageContext<'_>, host: &HostView) -> Option<String> {
     let fault = ctx.fault(host)?;
-    let mut problems = ctx.status().problems.iter();
-    let listed = problems.find(|problem| problem.fault && problem.sentence == fault);
+    let listed =
+        ctx.status().problems.iter().find(|problem| problem.fault && problem.sentence == fault);
     Some(listed.map_or(fault, |problem| problem_titles::title(ctx, problem)))
 }
 
@@ -40,6 +40,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
         Some(down) => ("turning off".to_owned(), Some(down.since)),
         None => (host.state.word().to_owned(), host.state_since(&status.operations)),
     };
+
     html! {
         article.host data-state=(host.state) data-going[down.is_some()]
             data-fault[ctx.fault(host).is_some()] data-host=(name) {
@@ -57,8 +58,8 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
 }
 
 /// Whether the block only suggests something, and nothing that was asked for waits for it.
-pub(super) fn is_hint(hold: &BlockView) -> bool {
-    matches!(hold.code, BlockCode::Unproven | BlockCode::DrainedLong)
+pub(super) fn is_hint(block: &BlockView) -> bool {
+    matches!(block.code, BlockCode::Unproven | BlockCode::DrainedLong)
 }
 
 /// The main reason of a host that is on. For one that is off: what keeps it from waking, or its
@@ -71,12 +72,13 @@ fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     {
         return reason_with_forecast(ctx, host, main);
     }
-    if let Some(hold) = block_against_wake(ctx, host) {
-        return with_end(ctx, &hold.sentence, hold.until_label(), hold.until);
+    if let Some(block) = block_against_wake(ctx, host) {
+        return with_end(ctx, &block.sentence, block.until_label(), block.until);
     }
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
         return ctx.sentence(&down.sentence);
     }
+
     match (forecast(ctx, host), host.relevant_reasons().next()) {
         (Some(next), _) if is_off_by_schedule(host) => next,
         (_, Some(first)) => reason_with_forecast(ctx, host, first),
@@ -98,7 +100,7 @@ fn block_against_wake<'h>(ctx: &PageContext<'_>, host: &'h HostView) -> Option<&
     if !should_wake {
         return None;
     }
-    host.holds.iter().find(|hold| !ctx.is_fault(hold) && !is_hint(hold))
+    host.holds.iter().find(|block| !ctx.is_fault(block) && !is_hint(block))
 }
 
 /// Whether the host is off without a freeze, a drain or a first reason that has an end.
@@ -159,6 +161,7 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
         ModeCode::Act => ("Turns", "Stays", "Next"),
         _ => ("Would turn", "Would stay", "Would next be"),
     };
+
     Some(match host.next_switch.as_ref()? {
         NextSwitch::Off { at, certain: true } => html! { (turns) " off at " (ctx.when(*at)) "." },
         NextSwitch::Off { at, certain: false } => {

@@ -52,6 +52,7 @@ impl<'a> DoorPage<'a> {
         let title = self.ctx.title(&title);
         let door = self.outcome.view.as_ref();
         let is_ready = reloads_after.is_none() && door.is_some_and(is_open);
+
         html! {
             (DOCTYPE)
             html lang="en" {
@@ -85,10 +86,12 @@ impl<'a> DoorPage<'a> {
             let detail = "it has not polled PVE yet".into();
             return Wording { title: "waiting for spot".into(), detail };
         };
+
         let waiting = |detail: String| Wording { title: format!("waiting for {name}"), detail };
         if let Some(why) = &self.outcome.probe_failure {
             return waiting(format!("it runs, but its service is not responding yet: {why}"));
         }
+
         match door.state {
             DoorState::Open => {
                 let host = door.host.as_ref().map(|host| format!(" on {host}")).unwrap_or_default();
@@ -128,8 +131,9 @@ impl<'a> DoorPage<'a> {
         if door.state == DoorState::Refused || stays_off_in_dry_run {
             return Markup::default();
         }
-        let mut hosts = self.ctx.status().hosts.iter();
-        let host = hosts.find(|host| door.host.as_ref() == Some(&host.name));
+
+        let host =
+            self.ctx.status().hosts.iter().find(|host| door.host.as_ref() == Some(&host.name));
         let is_host_ready = is_open(door) || host.is_some_and(|host| host.ready.is_some());
         let percent = if is_ready {
             100
@@ -140,6 +144,7 @@ impl<'a> DoorPage<'a> {
         } else {
             host.map_or(BEGUN, |host| self.boot_progress(door, host))
         };
+
         html! {
             progress value=(percent) max="100" aria-label={ "Starting " (self.name) } {}
             ol.stages {
@@ -166,9 +171,14 @@ impl<'a> DoorPage<'a> {
 /// would seem to switch to something else half-way.
 pub(super) fn name_of(ctx: &PageContext<'_>, door: &DoorView) -> String {
     let Some(vmid) = door.guest else { return escaped(&door.name) };
-    let mut guests = ctx.status().guests.iter().chain(&ctx.published.stopped);
-    let guest = guests.find(|guest| guest.vmid == vmid);
-    escaped(guest.and_then(|guest| guest.name.as_deref()).unwrap_or("the guest"))
+    let name = ctx
+        .status()
+        .guests
+        .iter()
+        .chain(&ctx.published.stopped)
+        .find(|guest| guest.vmid == vmid)
+        .and_then(|guest| guest.name.as_deref());
+    escaped(name.unwrap_or("the guest"))
 }
 
 fn is_open(door: &DoorView) -> bool {

@@ -50,10 +50,12 @@ pub(super) async fn handle(
         let sentence = "there is no such door, or the token is wrong\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();
     };
+
     let wait = match query.wait.as_deref().map(parse_wait).transpose() {
         Ok(wait) => wait.unwrap_or_default(),
         Err(sentence) => return (StatusCode::BAD_REQUEST, sentence).into_response(),
     };
+
     let client = visitor(&web, peer, &headers);
     let ignored = doors.ignored.get(&name);
     let is_ignored = ignored.is_some_and(|ignored| is_ignored(ignored, client, &headers));
@@ -70,6 +72,7 @@ pub(super) async fn handle(
         }
         return answer(&web, doors, &outcome, &headers, is_waiting_page);
     }
+
     doors.note_client(&name, client);
     let until = auth::now() + wait.min(WAITS_AT_MOST);
     // A slot is taken only once the request really has to wait, and is then kept.
@@ -79,6 +82,7 @@ pub(super) async fn handle(
         slot.is_some()
     };
     let outcome = doors.wait_for(&name, until, has_slot).await;
+
     let mut answer = answer(&web, doors, &outcome, &headers, is_waiting_page);
     if !wait.is_zero() && answer.status() != StatusCode::OK {
         // The client will retry later. Its connection is closed so that it does not occupy a slot
@@ -109,14 +113,17 @@ fn is_ignored(ignored: &Ignored, client: IpAddr, headers: &HeaderMap) -> bool {
 
 /// Whether the client is a browser, or a proxy on behalf of one.
 fn accepts_pages(headers: &HeaderMap) -> bool {
-    let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
-    accept.is_some_and(|accept| accept.contains("text/html"))
+    headers
+        .get(header::ACCEPT)
+        .and_then(|value| value.to_str().ok())
+        .is_some_and(|accept| accept.contains("text/html"))
 }
 
 fn parse_wait(text: &str) -> Result<Duration, String> {
-    let parsed = text.parse::<jiff::SignedDuration>().ok();
-    let parsed = parsed.and_then(|length| Duration::try_from(length).ok());
-    parsed.ok_or_else(|| "`wait` must be a time such as 60s or 5m\n".to_owned())
+    text.parse::<jiff::SignedDuration>()
+        .ok()
+        .and_then(|length| Duration::try_from(length).ok())
+        .ok_or_else(|| "`wait` must be a time such as 60s or 5m\n".to_owned())
 }
 
 /// The address of the button that starts a refused door. It leads to the page and its login: the
@@ -129,6 +136,7 @@ fn start_anyway(
 ) -> Option<String> {
     web.0.settings.password.as_ref()?;
     let path = buttons::start_anyway(outcome.view.as_ref()?)?;
+
     // A path alone works only without a proxy, which shows this page under the name of another
     // service.
     let direct = (!headers.contains_key("x-forwarded-for")).then_some("");
@@ -153,6 +161,7 @@ fn answer(
         (Some(door), _) => door.idle_seconds,
         (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(RELOAD_SECONDS),
     };
+
     let ctx = PageContext::new(web, &HeaderMap::new());
     let page = DoorPage::new(&ctx, outcome);
     let retry = (header::RETRY_AFTER, seconds.to_string());
@@ -164,6 +173,7 @@ fn answer(
     } else {
         page.text().into_response()
     };
+
     // The page appears under the URL of the other service, so it must not use any further files.
     const HEADERS: [(HeaderName, &str); 3] = [
         (header::CACHE_CONTROL, "no-store"),

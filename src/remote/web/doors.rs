@@ -124,16 +124,19 @@ impl Doors {
     ) -> DoorOutcome {
         let mut publications = self.published.clone();
         let mut next_turn_request = auth::now();
+
         loop {
             let published = publications.borrow_and_update().clone();
             let view = published.status.doors.iter().find(|door| door.name == name).cloned();
             let state = view.as_ref().map(|door| door.state);
+
             let needs_turn =
                 matches!(state, None | Some(DoorState::Closed)) && auth::now() >= next_turn_request;
             if needs_turn {
                 next_turn_request = auth::now() + MIN_TURN_INTERVAL;
             }
             self.visits.record_request(name, needs_turn);
+
             let probe_failure = self.probe_failure(name, view.as_ref()).await;
             let is_decided = matches!(state, Some(DoorState::Open | DoorState::Refused));
             let is_over = is_decided && probe_failure.is_none();
@@ -144,6 +147,7 @@ impl Doors {
             if is_over || auth::now() >= until || !may_wait() {
                 return outcome;
             }
+
             if let Ok(Err(_)) = timeout_at(check_again_at.min(until), publications.changed()).await
             {
                 // The service has stopped.

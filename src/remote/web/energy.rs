@@ -29,10 +29,13 @@ pub(super) fn energy(ctx: &PageContext<'_>) -> Markup {
 
 /// The hosts in the order of the status, and their sum if there are several.
 fn month(ctx: &PageContext<'_>, rows: &[MonthView]) -> Markup {
-    let mut shown = Vec::from_iter(rows.iter().filter(|row| row.host.is_some() || rows.len() > 2));
+    let mut shown: Vec<_> =
+        rows.iter().filter(|row| row.host.is_some() || rows.len() > 2).collect();
     shown.sort_by_key(|row| row.host.as_ref().map_or(usize::MAX, |host| ctx.place_of(host)));
+
     let first_day = format!("{}-01", rows[0].month).parse::<Date>();
     let name = first_day.map_or(rows[0].month.clone(), |day| day.strftime("%B %Y").to_string());
+
     html! { tbody {
         tr { @for title in [name.as_str(), "Used", "Saved"] { th scope="col" { (title) } } }
         @for row in shown { tr {

@@ -28,6 +28,7 @@ pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Respon
     let Ok(slot) = web.0.followers.clone().try_acquire_owned() else {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
     };
+
     let mut publications = web.0.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
     publications.mark_changed();

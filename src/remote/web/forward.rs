@@ -46,6 +46,7 @@ pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) -
     let reserved_count = (SHARED_PLACES / all.len().max(1)).max(1);
     let shared = Arc::new(Semaphore::new(SHARED_PLACES));
     let crowded = Arc::new(Notify::new());
+
     for (name, forward) in all {
         let slots = Slots {
             reserved: Arc::new(Semaphore::new(reserved_count)),
@@ -74,6 +75,7 @@ impl Slots {
         if let Some(slot) = free(&self.reserved).or_else(|| free(&self.shared)) {
             return Some(slot);
         }
+
         self.crowded.notify_waiters();
         let freed = async {
             tokio::select! {
@@ -87,6 +89,7 @@ impl Slots {
 
 async fn serve(doors: Doors, door: String, forward: DoorForward, slots: Slots) {
     let listener = bind_door(&doors, &door, &forward).await;
+
     // Only the first of several refusals in a row is logged.
     let mut was_full = false;
     loop {
@@ -105,6 +108,7 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, slots: Slots) {
             continue;
         };
         was_full = false;
+
         let doors = doors.clone();
         let door = door.clone();
         let to = forward.to.clone();
@@ -135,6 +139,7 @@ async fn bind_door(
         let remedy = "give it another `listen` in spot.yaml, or stop what listens there".to_owned();
         doors.faults.report(Some(door), ServiceTrouble { sentence, remedy })
     };
+
     let listener = socket::once_available(*listen, refused).await;
     let listen = listener.local_addr().unwrap_or(*listen);
     tracing::info!("door {door} listens at {listen} and leads to {to}");
@@ -152,6 +157,7 @@ async fn pass(
     doors.note_client(door, from);
     let _in_use = doors.visits.open_connection(door);
     set_socket_options(&client);
+
     let mut early = Vec::new();
     let mut service = tokio::select! {
         // The door is asked first, so that even a client that disconnects at once wakes the host.
@@ -163,6 +169,7 @@ async fn pass(
         }
     };
     set_socket_options(&service);
+
     // An error from here on means that one of the two has gone.
     if service.write_all(&early).await.is_ok() {
         let _ = copy(&mut client, &mut service).await;
@@ -191,10 +198,12 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
         tokio::io::copy(&mut from, &mut to).await?;
         to.shutdown().await.map(|()| from)
     }
+
     let (from_client, to_client) = client.split();
     let (from_service, to_service) = service.split();
     let mut up = pin!(one_way(from_client, to_service));
     let mut down = pin!(one_way(from_service, to_client));
+
     tokio::select! {
         sent = &mut up => {
             let from_client = sent?;
@@ -231,6 +240,7 @@ async fn connect_when_open(doors: &Doors, door: &str, to: &str) -> Result<TcpStr
                 ));
             }
         };
+
         if auth::now() >= until {
             return Err(why);
         }
@@ -255,6 +265,7 @@ async fn buffer_until_gone(
             }
             continue;
         }
+
         // The rest stays unread, so its end is known only from the socket's state.
         match client.ready(Interest::READABLE).await {
             Ok(state) if state.is_read_closed() => break,
@@ -262,6 +273,7 @@ async fn buffer_until_gone(
             Err(_) => return,
         }
     }
+
     let _ = timeout(patience, crowded.notified()).await;
 }
 
@@ -271,7 +283,8 @@ fn set_socket_options(stream: &TcpStream) {
         .with_interval(KEEPALIVE_INTERVAL)
         .with_retries(KEEPALIVE_PROBES);
     // These fail only on a connection that has ended.
-    let _ = (SockRef::from(stream).set_tcp_keepalive(&alive), stream.set_nodelay(true));
+    let _ = SockRef::from(stream).set_tcp_keepalive(&alive);
+    let _ = stream.set_nodelay(true);
 }
 
 #[cfg(test)]
@@ -286,6 +299,7 @@ mod tests {
             let (mut held, _) = listener.accept().await.unwrap();
             client.write_all(&vec![b'x'; bytes]).await.unwrap();
             drop(client);
+
             let mut early = Vec::new();
             let never = Notify::new();
             let left = buffer_until_gone(&mut held, &mut early, Duration::from_millis(1), &never);

@@ -25,10 +25,11 @@ pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
 
 /// The guests by their numbers, so that none changes its place when it starts or stops.
 pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
-    let mut guests = Vec::from_iter(all(ctx));
+    let mut guests: Vec<_> = all(ctx).collect();
     guests.sort_by_key(|guest| guest.vmid);
     let mut folded = if guests.len() > GUESTS_SHOWN { std::mem::take(&mut guests) } else { vec![] };
     folded.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
+
     html! {
         section.card aria-labelledby="guests-title" {
             h2 id="guests-title" { "Guests" }
@@ -70,8 +71,7 @@ fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
     if guest.status == RunCode::Running {
         return false;
     }
-    let mut hosts = ctx.status().hosts.iter();
-    let sleeps = hosts.any(|host| {
+    let sleeps = ctx.status().hosts.iter().any(|host| {
         host.name == guest.host && matches!(host.state, StateCode::Off | StateCode::Starting)
     });
     was_seen_stopping(guest) || guest.is_stopped() || sleeps
@@ -84,9 +84,12 @@ fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
 /// The longest lease that the user who is logged in has for this guest.
 fn request_of_user<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c LeaseView> {
     let user = &ctx.session.as_ref()?.by;
-    let leases = ctx.status().hosts.iter().flat_map(|host| &host.leases);
-    let requests = leases.filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user);
-    requests.max_by_key(|lease| lease.until)
+    ctx.status()
+        .hosts
+        .iter()
+        .flat_map(|host| &host.leases)
+        .filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user)
+        .max_by_key(|lease| lease.until)
 }
 
 fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
@@ -115,6 +118,7 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     if can_start(ctx, guest) {
         offered.push((start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
     }
+
     let is_stopping = stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended());
     if guest.started_on_request && !is_stopping {
         let meaning = "The guest is shut down, so that its host can sleep.";
@@ -123,6 +127,7 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         let meaning = "The guest no longer keeps its host on for you.";
         offered.push((release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned())));
     }
+
     html! {
         @for (address, (label, meaning)) in offered {
             a.button href=(address) title=(meaning) {
@@ -133,8 +138,10 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
 }
 
 fn stop_command<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c CommandView> {
-    let mut commands = ctx.status().commands.iter().flatten();
-    commands
+    ctx.status()
+        .commands
+        .iter()
+        .flatten()
         .find(|command| command.want == CommandWant::StopGuest && command.guest == Some(guest.vmid))
 }
 
@@ -152,6 +159,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     } else {
         guest.status.as_str()
     };
+
     html! {
         span.badge data-run=(escaped(word)) { (escaped(word)) } " on " (escaped(guest.host.as_str()))
         @if guest.in_use.is_some() { ", in use" }
@@ -221,6 +229,7 @@ fn when_host_sleeps(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     if let Some(forecast) = ctx.status().forecasts.iter().find(|known| known.guest == guest.vmid) {
         return ctx.sentence(&forecast.sentence);
     }
+
     let rule = guest.rule.as_ref();
     let may_move =
         rule.is_some_and(|rule| !rule.pinned && rule.prefer.iter().any(|host| *host != guest.host));

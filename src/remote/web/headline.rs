@@ -52,6 +52,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
     let below = status.problems.iter().filter(
         |problem| !matches!(lead, Lead::Problem(in_title) if std::ptr::eq(in_title, *problem)),
     );
+
     html! {
         header id="headline" data-live {
             div.headline.bad[is_bad] {
@@ -96,6 +97,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
         Some(false) => return "The cluster has lost its quorum".to_owned(),
         None => return phrase!(PAGE, "quorum/unseen"),
     }
+
     let hosts_in = |state: &StateCode| -> Vec<&HostView> {
         status.hosts.iter().filter(|host| host.state == *state).collect()
     };
@@ -103,15 +105,18 @@ pub(super) fn state_sentence(status: &Status) -> String {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
         format!("{} {verb} {state}", names_or_count(hosts))
     };
+
     let pressing = PRESSING.map(|state| (hosts_in(&state), state));
     if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
         return are(&hosts, state.word());
     }
-    let turning_off_hosts = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
-    let turning_off_hosts: Vec<&HostView> = turning_off_hosts.collect();
+
+    let turning_off_hosts: Vec<&HostView> =
+        status.hosts.iter().filter(|host| turning_off(status, host).is_some()).collect();
     if !turning_off_hosts.is_empty() {
         return are(&turning_off_hosts, "turning off");
     }
+
     let on = hosts_in(&StateCode::On);
     let off = hosts_in(&StateCode::Off);
     let all = status.hosts.len();
@@ -155,6 +160,7 @@ pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<Next
             ahead.entry(change).or_default().push(host);
         }
     }
+
     let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
     let state = if on { "on" } else { "off" };

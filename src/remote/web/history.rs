@@ -64,18 +64,26 @@ pub(super) async fn page(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
+
     let ctx = PageContext::new(&web, &headers);
     let before: Option<u64> = wanted.before.parse().ok();
-    let words = wanted.words.split_whitespace().filter(|word| operation_of(word).is_none());
+    let words = wanted
+        .words
+        .split_whitespace()
+        .filter(|word| operation_of(word).is_none())
+        .take(WORDS)
+        .map(str::to_owned)
+        .collect();
     let search = HistorySearch {
         host: (!wanted.host.is_empty()).then(|| HostName::new(wanted.host.as_str())),
         operation: wanted.words.split_whitespace().find_map(operation_of),
-        words: words.take(WORDS).map(str::to_owned).collect(),
+        words,
         guest_names: ctx.guest_names().clone(),
         before,
         limit: ENTRIES_PER_PAGE,
     };
     let found = newest_first(&web, search).await;
+
     let older = found.as_ref().ok().and_then(|found| found.before);
     let address = |before: Option<u64>| {
         let words = encoded(&wanted.words);
@@ -83,6 +91,7 @@ pub(super) async fn page(
         let steps = if wanted.steps.is_empty() { "" } else { "&steps=on" };
         format!("/history?words={words}&host={}{before}{steps}", encoded(&wanted.host))
     };
+
     let body = html! {
         h1 { "History" }
         form.search method="get" action="/history" role="search" {
@@ -142,9 +151,13 @@ fn operation_of(word: &str) -> Option<u64> {
 
 /// How far back an incomplete search has reached.
 fn search_reach(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
-    let to = found.as_ref().ok().filter(|found| found.entries.len() < ENTRIES_PER_PAGE);
+    let searched_to = found
+        .as_ref()
+        .ok()
+        .filter(|found| found.entries.len() < ENTRIES_PER_PAGE)
+        .and_then(|found| found.looked_to);
     html! {
-        @if let Some(to) = to.and_then(|found| found.looked_to) {
+        @if let Some(to) = searched_to {
             p.note { "Searched back to " (ctx.when(to)) ". “Older” continues from there." }
         }
     }
@@ -167,8 +180,10 @@ pub(super) async fn operation(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
+
     let ctx = PageContext::new(&web, &headers);
     let past = web.past(ctx.status().at).await.unwrap_or_default();
+
     let before: Option<u64> = paging.before.parse().ok();
     let search = HistorySearch {
         operation: Some(id),
@@ -182,6 +197,7 @@ pub(super) async fn operation(
         // The entries of an operation are shown oldest first.
         found.entries.reverse();
     }
+
     let open = ctx.status().operations.iter().find(|operation| operation.id == id);
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / Action #" (id) }
@@ -227,6 +243,7 @@ pub(super) fn list(
             };
         }
     };
+
     let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
     let only_events = detail == Detail::EventsOnly;
     let mut rows = without_repeats(&found.entries);
@@ -236,6 +253,7 @@ pub(super) fn list(
     }
     let visit_of =
         |entry| if only_events { folding::visit_of(entry, &found.entries) } else { None };
+
     html! {
         @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
@@ -283,7 +301,7 @@ fn row(
 
 /// The names of the host, the user and the signal in an entry. The status may no longer have them.
 fn names_in(entry: &EntryView) -> Vec<String> {
-    let mut names = Vec::from_iter(entry.host.iter().map(HostName::to_string));
+    let mut names: Vec<_> = entry.host.iter().map(HostName::to_string).collect();
     let fields = serde_json::json!(entry.source);
     for place in ["/by", "/lease/by", "/booking/by"] {
         if let Some(by) = fields.pointer(place).and_then(|by| by.as_str()) {
@@ -302,6 +320,7 @@ fn names_in(entry: &EntryView) -> Vec<String> {
 fn without_repeats(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
     /// A request and its answer alternate.
     const TURNS: usize = 2;
+
     let mut rows: Vec<(&EntryView, usize)> = Vec::new();
     for entry in entries {
         let is_same = |(other, _): &&mut (&EntryView, usize)| {
@@ -330,6 +349,7 @@ mod tests {
                 "guest": null }))
             .unwrap()
         });
+
         sort_each_second(&mut entries);
         assert_eq!(entries.map(|entry| entry.seq), [3, 2, 4, 1]);
     }
@@ -344,10 +364,11 @@ mod tests {
         };
         let story = ["done", "sent", "asks", "sent", "asks", "sent", "asks", "began", "asks"];
         let entries: Vec<EntryView> = story.into_iter().map(entry).collect();
-        let told: Vec<String> = without_repeats(&entries)
+
+        let rows: Vec<String> = without_repeats(&entries)
             .into_iter()
             .map(|(entry, times)| format!("{} {times}", entry.sentence))
             .collect();
-        assert_eq!(told, ["done 1", "sent 3", "asks 4", "began 1"]);
+        assert_eq!(rows, ["done 1", "sent 3", "asks 4", "began 1"]);
     }
 }

@@ -78,6 +78,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
         let sentence = "this is not signed with the secret of `policies.hook`\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();
     }
+
     pushes.notify.notify_one();
     (StatusCode::ACCEPTED, "the policies are fetched now\n").into_response()
 }
@@ -86,6 +87,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
 fn is_authentic(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
+
     if let Some(signature) = SIGNATURES.iter().find_map(|name| text(name)) {
         let digits = signature.strip_prefix("sha256=").unwrap_or(signature);
         return from_hex(digits).is_some_and(|given| hmac::verify(&key, body, &given).is_ok());
@@ -93,6 +95,7 @@ fn is_authentic(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
     if has_standard_signature(secret, headers, body) {
         return true;
     }
+
     // Comparing the signatures of both texts takes constant time.
     let expected = hmac::sign(&key, secret.as_bytes());
     text(TOKEN).is_some_and(|given| hmac::verify(&key, given.as_bytes(), expected.as_ref()).is_ok())
@@ -106,11 +109,13 @@ fn has_standard_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> boo
     let Some(key) = secret.strip_prefix(KEY).and_then(|key| BASE64.decode(key).ok()) else {
         return false;
     };
+
     let key = hmac::Key::new(hmac::HMAC_SHA256, &key);
     let message = [id.as_bytes(), at.as_bytes(), body].join(&b'.');
-    let decode = |signature: &str| BASE64.decode(signature.strip_prefix("v1,")?).ok();
-    let mut signatures = signatures.split(' ').filter_map(decode);
-    signatures.any(|signature| hmac::verify(&key, &message, &signature).is_ok())
+    signatures
+        .split(' ')
+        .filter_map(|signature| BASE64.decode(signature.strip_prefix("v1,")?).ok())
+        .any(|signature| hmac::verify(&key, &message, &signature).is_ok())
 }
 
 /// Decodes hexadecimal digits.
@@ -133,7 +138,7 @@ mod tests {
     const BODY: &[u8] = b"Hello, World!";
     const SIGNATURE: &str = "757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17";
 
-    fn judged(header: &str, value: &str, body: &[u8]) -> bool {
+    fn is_accepted(header: &str, value: &str, body: &[u8]) -> bool {
         let mut headers = HeaderMap::new();
         let name = axum::http::HeaderName::from_bytes(header.as_bytes()).unwrap();
         headers.insert(name, value.parse().unwrap());
@@ -143,10 +148,11 @@ mod tests {
     #[test]
     fn a_webhook_is_authenticated_by_the_signature_of_its_body() {
         let github = format!("sha256={SIGNATURE}");
-        assert!(judged("X-Hub-Signature-256", &github, BODY));
-        assert!(judged("X-Gitea-Signature", SIGNATURE, BODY));
-        assert!(judged("X-Forgejo-Signature", SIGNATURE, BODY));
-        assert!(judged("X-Gitlab-Token", SECRET, b"anything"));
+        assert!(is_accepted("X-Hub-Signature-256", &github, BODY));
+        assert!(is_accepted("X-Gitea-Signature", SIGNATURE, BODY));
+        assert!(is_accepted("X-Forgejo-Signature", SIGNATURE, BODY));
+        assert!(is_accepted("X-Gitlab-Token", SECRET, b"anything"));
+
         for (header, value, body) in [
             ("X-Hub-Signature-256", github.as_str(), &b"Hello, World?"[..]),
             ("X-Hub-Signature-256", "sha256=", BODY),
@@ -159,7 +165,7 @@ mod tests {
             ("X-Gitlab-Token", "", BODY),
             ("X-Other", SIGNATURE, BODY),
         ] {
-            assert!(!judged(header, value, body), "{header}: {value}");
+            assert!(!is_accepted(header, value, body), "{header}: {value}");
         }
         assert!(!is_authentic(SECRET, &HeaderMap::new(), BODY));
     }
@@ -174,10 +180,12 @@ mod tests {
         headers.insert("webhook-timestamp", "1614265330".parse().unwrap());
         let signature = "v1,AAAA v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=";
         headers.insert("webhook-signature", signature.parse().unwrap());
+
         assert!(is_authentic(secret, &headers, body));
         assert!(!is_authentic(secret, &headers, b"{}"));
         assert!(!is_authentic("whsec_AAAA", &headers, body));
         assert!(!is_authentic("g0hM9SsE", &headers, body));
+
         headers.insert("webhook-timestamp", "1614265331".parse().unwrap());
         assert!(!is_authentic(secret, &headers, body));
     }

@@ -35,6 +35,7 @@ pub(super) async fn page(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
+
     let ctx = PageContext::new(&web, &headers);
     let name = HostName::new(name);
     let Some(mut why) = ctx.published.why(&name) else {
@@ -45,17 +46,20 @@ pub(super) async fn page(
         );
     };
     ctx.published.add_forecast(std::slice::from_mut(&mut why.host));
+
     let past = web.past(ctx.status().at).await.unwrap_or_default();
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = history::newest_first(&web, search).await;
+
     let host = &why.host;
     let name = escaped(name.as_str());
     // A problem that is also a block of this host is left out, because the card shows it.
     let host_problems = ctx.status().problems.iter().filter(|problem| {
         problem.host.as_ref() == Some(&host.name)
-            && host.holds.iter().all(|hold| hold.code != problem.code)
+            && host.holds.iter().all(|block| block.code != problem.code)
     });
+
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
@@ -80,7 +84,7 @@ pub(super) async fn page(
 }
 
 fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
-    let blocks = Vec::from_iter(why.holds.iter().filter(|hold| !hold.code.is_limit()));
+    let blocks: Vec<_> = why.holds.iter().filter(|block| !block.code.is_limit()).collect();
     html! {
         div.pair id="why" data-live {
             @if !blocks.is_empty() {
@@ -88,7 +92,7 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
                     h2 id="why-title" {
                         @if ctx.status().standalone { "Blocked" } @else { "Blocked for the whole cluster" }
                     }
-                    ul.plain { @for hold in blocks { (ctx.blocked(hold)) } }
+                    ul.plain { @for block in blocks { (ctx.blocked(block)) } }
                 }
             }
             section.card id="facts" aria-labelledby="facts-title" {
@@ -102,17 +106,24 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
 /// What is wrong, the forecast, the reasons, what is in progress, and then the rest.
 fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
     let (faults, others): (Vec<&BlockView>, Vec<&BlockView>) =
-        host.holds.iter().partition(|hold| ctx.is_fault(hold));
-    let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
-        others.into_iter().partition(|hold| is_hint(hold));
-    let listed = |holds: &[&BlockView]| {
+        host.holds.iter().partition(|block| ctx.is_fault(block));
+    let (hints, blocks): (Vec<&BlockView>, Vec<&BlockView>) =
+        others.into_iter().partition(|block| is_hint(block));
+    let listed = |blocks: &[&BlockView]| {
         html! {
-            @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked_with(hold, &acceptance(ctx, hold))) } } }
+            @if !blocks.is_empty() { ul.plain { @for block in blocks { (ctx.blocked_with(block, &acceptance(ctx, block))) } } }
         }
     };
-    let open = ctx.status().operations.iter().filter(|operation| operation.host == host.name);
-    let open: Vec<_> = open.take(OPERATIONS).collect();
+
+    let open: Vec<_> = ctx
+        .status()
+        .operations
+        .iter()
+        .filter(|operation| operation.host == host.name)
+        .take(OPERATIONS)
+        .collect();
     let staying = ctx.status().staying_guests(host);
+
     html! {
         @if faults.is_empty() && let Some(fault) = ctx.fault(host) {
             p.fault { (ctx.sentence(&fault)) }
@@ -149,7 +160,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         @if !open.is_empty() {
             ul.plain { @for operation in &open { (under_way::row(ctx, operation, past)) } }
         }
-        (listed(&holds))
+        (listed(&blocks))
         (usage(&host.usage))
         (guests(ctx, host))
         (listed(&hints))
@@ -164,8 +175,12 @@ fn is_worth_showing(ctx: &PageContext<'_>, host: &HostView, remedy: &Text) -> bo
 }
 
 fn offered_actions(remedy: &Text) -> Vec<HostAction> {
-    let offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
-    offers.map(|offer| offer.verb.into()).collect()
+    remedy
+        .pieces()
+        .into_iter()
+        .filter_map(|(_, offer)| offer)
+        .map(|offer| offer.verb.into())
+        .collect()
 }
 
 /// The remedies that need a shell or an editor. They are folded, because a phone has neither.
@@ -183,10 +198,10 @@ fn shell_advice(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 }
 
 /// The line that accepts a block, if it counts as a problem.
-fn acceptance(ctx: &PageContext<'_>, hold: &BlockView) -> Markup {
+fn acceptance(ctx: &PageContext<'_>, block: &BlockView) -> Markup {
     let problem = ctx.status().problems.iter().find(|problem| {
         (&problem.code, &problem.host, problem.guest, &problem.part)
-            == (&hold.code, &hold.host, hold.guest, &hold.part)
+            == (&block.code, &block.host, block.guest, &block.part)
     });
     problem.map(|problem| ctx.acceptance(problem)).unwrap_or_default()
 }
@@ -218,6 +233,7 @@ fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
     let stopped = |vmid| known(vmid).is_some_and(|guest| guest.stop_record.is_some());
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
+
     html! {
         @if !here.is_empty() && !matches!(host.state, StateCode::Off | StateCode::Starting) {
             ul.chips aria-label={ "Guests on " (escaped(host.name.as_str())) } {
@@ -239,6 +255,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == time)
             && host.state == StateCode::Off
     };
+
     html! { dl {
         @if let Some(node) = &host.node { (row("PVE node", html! { (escaped(node)) })) }
         (row("Tier", html! { (tier) }))
@@ -288,6 +305,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
 }
 
 fn next_quiet_hours(ctx: &PageContext<'_>, host: &HostView) -> Option<QuietView> {
-    let all = QuietView::between(ctx.published.policy.as_deref()?, ctx.status().at, DAYS);
-    all.into_iter().find(|quiet| quiet.host == host.name)
+    QuietView::between(ctx.published.policy.as_deref()?, ctx.status().at, DAYS)
+        .into_iter()
+        .find(|quiet| quiet.host == host.name)
 }

@@ -30,7 +30,7 @@ fn main_actions(ctx: &PageContext<'_>, host: &HostView) -> Vec<HostAction> {
         Some(HostAction::Down) if host.state == StateCode::On => {
             vec![HostAction::Down, HostAction::Up]
         }
-        primary => Vec::from_iter(primary),
+        primary => primary.into_iter().collect(),
     }
 }
 
@@ -44,8 +44,9 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         CommandState::Cancelled => !of_host().any(|other| other.since > command.since),
         CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
     };
-    let is_on_card = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
+    let is_on_card = |code: &BlockCode| host.holds.iter().any(|block| block.code == *code);
     let listed: Vec<&CommandView> = of_host().filter(matters).collect();
+
     html! {
         @if !listed.is_empty() {
             ul.plain aria-label={ "Commands for " (escaped(host.name.as_str())) } {
@@ -81,6 +82,7 @@ pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         );
     }
     let offers_bookings = ctx.offers_actions() && host.switchable();
+
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
             h2 id="actions-title" { "More actions" }

@@ -44,6 +44,7 @@ async fn log_in(
     if !auth::is_same_origin(&headers) {
         return invalid_form();
     }
+
     let checked = web.logins().check_login(password, &given.password, from, auth::now());
     let to = local_path(&given.to).unwrap_or_else(|| referring_path(&headers));
     match checked {
@@ -66,21 +67,26 @@ async fn log_in(
                     (StatusCode::TOO_MANY_REQUESTS, why)
                 }
             };
-            let mut answer = (status, form(Some(&why), to, &given.name)).into_response();
+
+            let mut response = (status, form(Some(&why), to, &given.name)).into_response();
             if let LoginRefusal::LockedOut(wait) = refusal {
-                answer.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
+                response.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
             }
-            answer
+            response
         }
     }
 }
 
 /// The page that the user came from; the login returns there.
 fn referring_path(headers: &HeaderMap) -> &str {
-    let from = headers.get(header::REFERER).and_then(|value| value.to_str().ok());
-    let rest = from.and_then(|from| from.split_once("://")).map(|(_, rest)| rest);
-    let path = rest.and_then(|rest| Some(&rest[rest.find('/')?..]));
-    path.and_then(local_path).filter(|path| !path.starts_with("/login")).unwrap_or("/")
+    headers
+        .get(header::REFERER)
+        .and_then(|value| value.to_str().ok())
+        .and_then(|url| url.split_once("://"))
+        .and_then(|(_, rest)| Some(&rest[rest.find('/')?..]))
+        .and_then(local_path)
+        .filter(|path| !path.starts_with("/login"))
+        .unwrap_or("/")
 }
 
 /// `text`, if it is a path on this site. `//example.org` is not, and browsers treat `\` as `/` and

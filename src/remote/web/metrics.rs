@@ -55,14 +55,15 @@ pub type CountersFn = Arc<dyn Fn() -> ProcessCounters + Send + Sync>;
 
 pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let accepted = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
-    let form = if accepted.is_some_and(|all| all.contains("application/openmetrics-text")) {
+    let format = if accepted.is_some_and(|all| all.contains("application/openmetrics-text")) {
         MetricsFormat::OpenMetrics
     } else {
         MetricsFormat::Prometheus
     };
+
     let counts = (web.0.feed.process_counters)();
-    match exposition(web.published(), counts, form) {
-        Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
+    match exposition(web.published(), counts, format) {
+        Ok(text) => ([(header::CONTENT_TYPE, format.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.
         Err(fmt::Error) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
@@ -88,12 +89,13 @@ impl MetricsFormat {
 fn exposition(
     published: Arc<Published>,
     counts: ProcessCounters,
-    form: MetricsFormat,
+    format: MetricsFormat,
 ) -> Result<String, fmt::Error> {
     let mut registry = Registry::with_prefix("spot");
     registry.register_collector(Box::new(Scrape { published, counts }));
+
     let mut text = String::new();
-    match form {
+    match format {
         MetricsFormat::OpenMetrics => text::encode(&mut text, &registry)?,
         MetricsFormat::Prometheus => prometheus_text::encode(&mut text, &registry)?,
     }
@@ -110,6 +112,7 @@ impl Collector for Scrape {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let mut writer = MetricsWriter(encoder);
         let Published { status, tally, .. } = &*self.published;
+
         service(&mut writer, status)?;
         cluster(&mut writer, status)?;
         hosts(&mut writer, &status.hosts)?;
@@ -117,6 +120,7 @@ impl Collector for Scrape {
         energy(&mut writer, status)?;
         event_counters(&mut writer, tally)?;
         power_counters(&mut writer, tally)?;
+
         let dropped = [(NO_LABELS, self.counts.dropped_lines)];
         let help = "Lines of the log that were dropped because nobody read it";
         writer.counters("log_lines_dropped", help, dropped.into_iter())?;
@@ -148,11 +152,13 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
             ("cluster", status.cluster.as_deref().map(escaped).unwrap_or_default()),
         ],
     )?;
+
     let at = seconds(status.at);
     writer.gauge("last_turn_timestamp_seconds", "When the cluster was last polled", at)?;
     let trouble = u64::from(status.trouble.is_some());
     writer.gauge("trouble", "Whether the service does not act although it runs", trouble)?;
     writer.gauge("gaps", "What could not be read in the last poll", status.gaps.len())?;
+
     let policy = &status.policy;
     if let Some(commit) = &policy.commit {
         let commit = escaped(commit);
@@ -164,6 +170,7 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     }
     let refused = u64::from(policy.refused.is_some());
     writer.gauge("policy_refused", "Whether a newer policy was refused", refused)?;
+
     // Only a repository can be unreachable; a missing folder is a fault.
     if policy.reached.is_some() || policy.unreached.is_some() {
         let unreached = u64::from(policy.unreached.is_some());
@@ -174,6 +181,7 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         let help = "When the policies' repository was last reached";
         writer.gauge("policy_reached_timestamp_seconds", help, seconds(reached))?;
     }
+
     Ok(())
 }
 
@@ -182,6 +190,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     if let Some(quorate) = status.quorate {
         writer.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
     }
+
     let votes = &status.votes;
     for (name, help, count) in [
         ("votes_present", "Votes that are cast now", votes.present),
@@ -199,18 +208,21 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
             spare,
         )?;
     }
+
     let purposes = PURPOSES.into_iter().map(|code| {
-        let operations = status.operations.iter();
-        let count = operations.filter(|operation| operation.purpose.code() == code).count();
+        let count =
+            status.operations.iter().filter(|operation| operation.purpose.code() == code).count();
         ([("purpose", code.to_string())], count)
     });
     writer.gauges("undertakings", "Moves in progress, by purpose", purposes)?;
-    let mut holds: BTreeMap<&str, u64> = BTreeMap::new();
-    for hold in &status.holds {
-        *holds.entry(hold.code.as_str()).or_default() += 1;
+
+    let mut blocks: BTreeMap<&str, u64> = BTreeMap::new();
+    for block in &status.holds {
+        *blocks.entry(block.code.as_str()).or_default() += 1;
     }
-    let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
-    writer.gauges("holds", "Blocked actions, by cause", holds)?;
+    let blocks = blocks.iter().map(|(code, count)| ([("code", *code)], *count));
+    writer.gauges("holds", "Blocked actions, by cause", blocks)?;
+
     let mut problems: BTreeMap<(&str, &str, bool), u64> = BTreeMap::new();
     for problem in &status.problems {
         *problems
@@ -222,6 +234,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         ([("code", code), ("severity", severity), ("accepted", accepted)], count)
     });
     writer.gauges("problems", "Open problems, by code and severity", problems)?;
+
     let leases = [Wants::On, Wants::Off].map(|wants| {
         let has_lease =
             |host: &&HostView| host.lease.as_ref().is_some_and(|lease| lease.wants == wants);
@@ -235,6 +248,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     let count = |state: &StateCode| hosts.iter().filter(|host| host.state == *state).count();
     let counts = StateCode::KNOWN.iter().map(|state| ([("state", state.as_str())], count(state)));
     writer.gauges("hosts", "Hosts, by state", counts)?;
+
     let shown = || hosts.iter().take(HOSTS);
     let states = shown().flat_map(|host| {
         StateCode::KNOWN.iter().map(|state| {
@@ -243,6 +257,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
         })
     });
     writer.gauges("host_state", "1 for the state a host is in, 0 for the others", states)?;
+
     // A host that `spot` leaves alone has no sample.
     let wanted = shown().filter_map(|host| {
         let desired = host.desired?;
@@ -253,6 +268,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
         "1 if the host should be on, 0 if it should be off",
         wanted,
     )?;
+
     type HostPredicate = fn(&HostView) -> bool;
     let flags: [(&str, &str, HostPredicate); 3] = [
         ("host_proven", "Whether a host has passed a test of Wake-on-LAN", |host| host.proven),
@@ -263,6 +279,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
         let samples = shown().map(|host| ([("host", name(host))], u64::from(flag(host))));
         writer.gauges(metric, help, samples)?;
     }
+
     let guests = shown().map(|host| ([("host", name(host))], host.guests.len()));
     writer.gauges("host_guests", "Guests that use a host", guests)?;
     let since = shown().filter_map(|host| Some(([("host", name(host))], seconds(host.since?))));
@@ -277,15 +294,19 @@ fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         Some(([("host", name(host))], seconds))
     });
     writer.gauges("host_asleep_seconds", "Time a host was seen to be off", asleep)?;
+
     let joules = hosts().filter_map(|host| {
         let watt_hours = host.savings.total.kwh?.0;
         Some(([("host", name(host))], watt_hours * JOULES_A_WATT_HOUR))
     });
     let help = "Energy a host would have drawn idle while it was off";
     writer.gauges("host_saved_energy_joules", help, joules)?;
+
     let Savings { total, currency, .. } = &status.savings;
-    let money = total.money.zip(currency.as_ref());
-    let money = money.map(|(money, unit)| ([("currency", escaped(unit))], money.number()));
+    let money = total
+        .money
+        .zip(currency.as_ref())
+        .map(|(money, unit)| ([("currency", escaped(unit))], money.number()));
     writer.gauges("saved_money", "What that energy costs today", money.into_iter())
 }
 
@@ -301,6 +322,7 @@ fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         .take(HOSTS)
         .filter_map(|host| Some((labels(&host.name, !host.usage.measured), host.usage.watts?)));
     writer.gauges("host_power_watts", "What a host draws now", watts)?;
+
     let this_month = || {
         status.energy.latest(0).filter_map(|month| Some((month.host.as_ref()?, month))).take(HOSTS)
     };
@@ -310,6 +332,7 @@ fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let cost = this_month()
         .filter_map(|(host, month)| Some((labels(host, month.estimated), month.money?.number())));
     writer.gauges("host_month_money", "What that energy has cost", cost)?;
+
     let saved = this_month()
         .map(|(host, month)| (labels(host, true), month.saved_kwh.0 * JOULES_A_WATT_HOUR));
     writer.gauges(
@@ -329,6 +352,7 @@ fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
         "Duration of the control loop's iterations",
         &tally.turns,
     )?;
+
     for (name, help, count) in [
         ("magic_packets", "Magic packets sent", tally.packets),
         ("guests_moved", "Guests moved from one host to another", tally.guests_moved),
@@ -343,6 +367,7 @@ fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
     ] {
         writer.counters(name, help, [(NO_LABELS, count)].into_iter())?;
     }
+
     let moves = "Duration of migrations, according to their logs";
     writer.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
     let put_away = tally.put_away.iter().map(|(how, count)| ([("how", *how)], *count));
@@ -351,6 +376,7 @@ fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
         "Guests stopped by spot so that a host could power off",
         put_away,
     )?;
+
     let requests = tally.requests.iter().map(|(what, count)| ([("request", *what)], *count));
     writer.counters("requests", "Requests sent to hosts and machines", requests)?;
     let outcomes = tally
@@ -371,12 +397,16 @@ fn power_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
     writer.counters("wakes", "Wakes begun", wakes)?;
     let failed = hosts().map(|(name, counters)| (label(name), counters.failed_wakes));
     writer.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
+
     let left = hosts().flat_map(|(name, counters)| {
         let host = escaped(name.as_str());
-        let left = counters.left.iter();
-        left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
+        counters
+            .left
+            .iter()
+            .map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
     });
     writer.counters("host_leavings", "Times a host went off, by cause", left)?;
+
     let woke = "From the first packet until a host could take guests";
     let histograms = hosts().map(|(name, counters)| (label(name), &counters.woke));
     writer.histograms("wake_duration_seconds", woke, histograms)?;

@@ -64,8 +64,10 @@ impl HealthTracker {
 
     /// Everything that is not as it should be, the most urgent first.
     pub(super) fn all_faults(&self, status: &Status) -> Vec<String> {
-        let listed = faults(status).map(|fault| fault.sentence.clone());
-        listed.chain(self.unlisted_faults(status)).collect()
+        faults(status)
+            .map(|fault| fault.sentence.clone())
+            .chain(self.unlisted_faults(status))
+            .collect()
     }
 
     /// The faults that are not on the service's list of problems, such as a stale status.
@@ -73,8 +75,13 @@ impl HealthTracker {
         if let Some(why) = self.why_state_is_unknown(status) {
             return vec![why];
         }
-        let unlisted = status.hosts.iter().filter(|host| listed_fault(host, status).is_none());
-        unlisted.filter_map(|host| host_fault(host, status)).collect()
+
+        status
+            .hosts
+            .iter()
+            .filter(|host| listed_fault(host, status).is_none())
+            .filter_map(|host| host_fault(host, status))
+            .collect()
     }
 }
 
@@ -121,6 +128,7 @@ async fn host_or_guest(
                 format!("guest {} is {}", guest.vmid, guest.status.as_str())
             }
         };
+
     verdict(&ctx, &[], &fine)
 }
 
@@ -138,13 +146,16 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let faults = web.0.health.all_faults(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::state_sentence(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
+
     let outlook = Outlook::of(&ctx.published, DAYS);
     let next = outlook.and_then(|outlook| headline::next_change(status, &outlook));
     let next_text = next
         .as_ref()
         .map(|NextChange { at, description }| ctx.localise(&format!("{description} at {at:.0}")));
+
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
+
     let fields = [
         ("version", json!(VERSION)),
         ("ok", json!(faults.is_empty())),
@@ -170,9 +181,14 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         ("saved_money", json!(saved.total.money)),
         ("currency", json!(saved.currency)),
     ];
+
     let of_host = |host: &HostView| (format!("host_{}", host.name), json!(host.state.word()));
-    let fields = fields.into_iter().map(|(key, value)| (key.to_owned(), value));
-    let all: Map<String, Value> = fields.chain(status.hosts.iter().map(of_host)).collect();
+    let all: Map<String, Value> = fields
+        .into_iter()
+        .map(|(key, value)| (key.to_owned(), value))
+        .chain(status.hosts.iter().map(of_host))
+        .collect();
+
     let kind = [(header::CONTENT_TYPE, "application/json")];
     (kind, format!("{}\n", Value::Object(all))).into_response()
 }

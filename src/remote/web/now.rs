@@ -21,28 +21,30 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let status = ctx.status();
     // Only in a small cluster does each card have room for the blocks of its host.
     let has_large_cards = status.hosts.len() <= CARDS;
-    let is_shown_elsewhere = |hold: &&BlockView| {
-        let is_of_host = status.hosts.iter().any(|host| hold.host.as_ref() == Some(&host.name));
-        hold.code.has(Flag::Event) || (has_large_cards && is_of_host)
+    let is_shown_elsewhere = |block: &&BlockView| {
+        let is_of_host = status.hosts.iter().any(|host| block.host.as_ref() == Some(&host.name));
+        block.code.has(Flag::Event) || (has_large_cards && is_of_host)
     };
-    let holds: Vec<&BlockView> =
-        status.current_blocks().filter(|hold| !is_shown_elsewhere(hold)).collect();
+    let blocks: Vec<&BlockView> =
+        status.current_blocks().filter(|block| !is_shown_elsewhere(block)).collect();
+
     let open: Vec<&OperationView> = status.operations.iter().collect();
     let begun = |planned: &&MoveView| {
         status.operations.iter().any(|operation| operation.purpose == planned.purpose)
     };
     let planned: Vec<&MoveView> =
         ctx.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
+
     html! {
         // Always present, so that live updates can fill it.
         div.pair id="present" data-live {
-            @if !holds.is_empty() {
+            @if !blocks.is_empty() {
                 section.card aria-labelledby="blocked-title" {
                     h2 id="blocked-title" {
                         @if has_large_cards && !status.standalone { "Blocked for the whole cluster " } @else { "Blocked " }
-                        span.count { (holds.len()) }
+                        span.count { (blocks.len()) }
                     }
-                    (blocked(ctx, &holds))
+                    (blocked(ctx, &blocks))
                 }
             }
             @if !open.is_empty() {
@@ -81,20 +83,21 @@ fn more(all: usize) -> Markup {
 }
 
 /// The first item of each kind, with the others collapsed behind it.
-fn blocked(ctx: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
+fn blocked(ctx: &PageContext<'_>, blocks: &[&BlockView]) -> Markup {
     let mut kinds: BTreeMap<_, Vec<&BlockView>> = BTreeMap::new();
-    for hold in holds {
+    for block in blocks {
         // What is wrong comes first.
-        kinds.entry((!ctx.is_fault(hold), &hold.code)).or_default().push(hold);
+        kinds.entry((!ctx.is_fault(block), &block.code)).or_default().push(block);
     }
+
     html! {
-        @for ((_, code), holds) in &kinds {
-            @let (first, more) = holds.split_at(SHOWN_PER_KIND.min(holds.len()));
-            ul.plain { @for hold in first { (ctx.blocked(hold)) } }
+        @for ((_, code), blocks) in &kinds {
+            @let (first, more) = blocks.split_at(SHOWN_PER_KIND.min(blocks.len()));
+            ul.plain { @for block in first { (ctx.blocked(block)) } }
             @if !more.is_empty() {
                 details.more id={ "held-" (escaped(code.as_str())) } {
                     summary { (more.len()) " more like this" }
-                    ul.plain { @for hold in more { (ctx.blocked(hold)) } }
+                    ul.plain { @for block in more { (ctx.blocked(block)) } }
                 }
             }
         }

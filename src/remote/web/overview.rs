@@ -34,12 +34,14 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         Ok(past) => (past, None),
         Err(trouble) => (Default::default(), Some(trouble)),
     };
+
     let mut hosts = ctx.status().hosts.clone();
     let outlook = Outlook::of(&ctx.published, DAYS);
     if let Some(outlook) = &outlook {
         outlook.add_next_switches(&mut hosts, ctx.status().at);
     }
     let next = outlook.and_then(|outlook| next_change(ctx.status(), &outlook));
+
     let body = html! {
         (headline(&ctx, next))
         (alarms(&ctx, trouble.as_ref()))
@@ -102,7 +104,7 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
                 }
             }
             // The owner is notified of these, but they never join the list.
-            @for event in status.holds.iter().filter(|hold| hold.code.has(Flag::Event)) {
+            @for event in status.holds.iter().filter(|block| block.code.has(Flag::Event)) {
                 div.note.warn { p { (ctx.sentence(&event.sentence)) } (ctx.remedy(&event.remedy)) }
             }
             @if status.here.is_none() {
@@ -140,8 +142,13 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
 fn summary_tiles(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
-    let unknown = status.hosts.iter().filter(|host| host.usage.watts.is_none());
-    let unknown = Vec::from_iter(unknown.map(|host| escaped(host.name.as_str())));
+    let unknown: Vec<_> = status
+        .hosts
+        .iter()
+        .filter(|host| host.usage.watts.is_none())
+        .map(|host| escaped(host.name.as_str()))
+        .collect();
+
     html! {
         section.summary id="summary" data-live aria-label="Figures" {
             (quorum(ctx))
@@ -176,6 +183,7 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     let week = energy(&savings.week);
     let off =
         savings.total.asleep_seconds.map(Duration::from_secs).filter(|off| *off >= SHORTEST_SAVING);
+
     html! {
         div.tile {
             @if let Some(off) = off {
@@ -207,6 +215,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
             }
         };
     }
+
     let (word, bad) = match status.quorate {
         Some(true) => ("The cluster has quorum", false),
         Some(false) => ("No quorum", true),
@@ -224,10 +233,12 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
             }
         };
     };
+
     let caption = format!("{present} of {expected} votes, {needed} needed");
     // Clusters have a handful of votes; hundreds of cells would be unreadable.
     let cells = expected.clamp(1, 64);
     let width = 100.0 / f64::from(cells);
+
     html! {
         div.tile.wide {
             span.figure.word.bad-text[bad] { (word) }
@@ -250,7 +261,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
 /// The limits that follow from the votes and the policy. They never change, so they are folded.
 fn quorum_details(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
-    let limits = Vec::from_iter(status.holds.iter().filter(|hold| hold.code.is_limit()));
+    let limits: Vec<_> = status.holds.iter().filter(|block| block.code.is_limit()).collect();
     html! {
         @if !limits.is_empty() || status.evidence_weaker.is_some() {
             details.more id="quorum-details" {

@@ -35,8 +35,12 @@ pub(super) struct PageContext<'a> {
 impl<'a> PageContext<'a> {
     pub(super) fn new(web: &'a Web, headers: &HeaderMap) -> PageContext<'a> {
         let published = web.published();
-        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
-        let zone = zone.unwrap_or(&web.0.settings.zone).clone();
+        let zone = published
+            .policy
+            .as_ref()
+            .and_then(|policy| policy.zone())
+            .unwrap_or(&web.0.settings.zone)
+            .clone();
         let local = LocalClock { now: published.status.at, zone };
         let guests = published.status.guests.iter().chain(&published.stopped);
         let names = guest_names(guests.map(|guest| (guest.vmid, guest.name.as_deref())));
@@ -64,11 +68,11 @@ impl<'a> PageContext<'a> {
     }
 
     /// Whether the block is shown in red. The loss of a host is a fault by its state.
-    pub(super) fn is_fault(&self, hold: &BlockView) -> bool {
+    pub(super) fn is_fault(&self, block: &BlockView) -> bool {
         let is_its_fault = |problem: &Problem| {
-            problem.fault && problem.code == hold.code && problem.host == hold.host
+            problem.fault && problem.code == block.code && problem.host == block.host
         };
-        hold.code == BlockCode::HostMissing || self.status().problems.iter().any(is_its_fault)
+        block.code == BlockCode::HostMissing || self.status().problems.iter().any(is_its_fault)
     }
 
     /// Whether the page offers actions, possibly after a login.
@@ -115,14 +119,16 @@ impl<'a> PageContext<'a> {
     }
 
     fn is_host(&self, word: &str) -> bool {
-        let mut hosts = self.status().hosts.iter();
-        hosts.any(|host| host.name.as_str() == word || host.node.as_deref() == Some(word))
+        self.status()
+            .hosts
+            .iter()
+            .any(|host| host.name.as_str() == word || host.node.as_deref() == Some(word))
     }
 
     /// The user who is logged in, and all whom the status names.
     fn users(&self) -> Vec<&String> {
         let status = self.status();
-        let mut users = Vec::from_iter(self.session.iter().map(|session| &session.by));
+        let mut users: Vec<_> = self.session.iter().map(|session| &session.by).collect();
         users.extend(status.commands.iter().flatten().filter_map(|command| command.by.as_ref()));
         users.extend(status.bookings.iter().map(|booking| &booking.by));
         for host in &status.hosts {
@@ -147,6 +153,7 @@ impl<'a> PageContext<'a> {
         let text = text.reworded(|words, _| web_user::unmarked(words));
         let text = self.local.with_names(&text, &self.names);
         let pieces = text.pieces().into_iter().filter(|(piece, _)| !piece.is_empty());
+
         html! {
             @for (place, (piece, offer)) in pieces.enumerate() {
                 @if let Some(offer) = offer
@@ -199,6 +206,7 @@ impl<'a> PageContext<'a> {
             let today = if date(at) == date(local.now) { "today " } else { "" };
             format!("{today}{}", local.when(at))
         };
+
         let end = if date(until) == date(from) {
             local.at(until).strftime("%H:%M").to_string()
         } else {
@@ -207,18 +215,18 @@ impl<'a> PageContext<'a> {
         format!("{} – {end}", with_day(from))
     }
 
-    pub(super) fn blocked(&self, hold: &BlockView) -> Markup {
-        self.blocked_with(hold, &Markup::default())
+    pub(super) fn blocked(&self, block: &BlockView) -> Markup {
+        self.blocked_with(block, &Markup::default())
     }
 
-    pub(super) fn blocked_with(&self, hold: &BlockView, below: &Markup) -> Markup {
+    pub(super) fn blocked_with(&self, block: &BlockView, below: &Markup) -> Markup {
         html! {
-            li.hold.bad[self.is_fault(hold)] {
+            li.hold.bad[self.is_fault(block)] {
                 p {
-                    (self.sentence(&hold.sentence))
-                    @if let Some(until) = hold.until { (self.time_note(hold.until_label(), until)) }
+                    (self.sentence(&block.sentence))
+                    @if let Some(until) = block.until { (self.time_note(block.until_label(), until)) }
                 }
-                (self.remedy(&hold.remedy))
+                (self.remedy(&block.remedy))
                 (below)
             }
         }
@@ -227,7 +235,7 @@ impl<'a> PageContext<'a> {
     /// The line of the policy that accepts a problem. It is folded, to keep the hosts in view.
     pub(super) fn acceptance(&self, problem: &Problem) -> Markup {
         let line = escaped(&problem.accept_line());
-        let subjects = Vec::from_iter(problem.subjects()).join("-");
+        let subjects = problem.subjects().collect::<Vec<_>>().join("-");
         html! {
             @if !problem.accepted {
                 details.accept id=(encoded(&format!("accept-{}-{subjects}", problem.code))) {
@@ -280,6 +288,7 @@ impl<'a> PageContext<'a> {
             let current = (path == here).then_some("page");
             html! { a href=(path) aria-current=[current] { (name) } }
         };
+
         let content = html! {
             a.skip href="#main" { "Skip to the content" }
             header.top {
@@ -301,6 +310,7 @@ impl<'a> PageContext<'a> {
             main id="main" tabindex="-1" { (body) }
             p.unseen id="said" aria-live="polite" {}
         };
+
         let title = format!("{title} · {}", escaped(cluster));
         document(&title, &content)
     }
@@ -366,6 +376,7 @@ pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
     let called = host.unwrap_or("no name");
     let address = Address::parse(called);
     let name = address.as_ref().map_or(called, |address| &address.host);
+
     let body = html! {
         section.card {
             h1 { "spot does not know the name " (escaped(name)) "." }

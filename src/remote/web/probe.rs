@@ -45,6 +45,7 @@ impl DoorProbe {
         if self.answered.load(Ordering::Relaxed) {
             return None;
         }
+
         if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
             let result = match &self.check {
                 DoorCheck::Port(address) => {
@@ -71,7 +72,7 @@ pub(super) async fn connect(address: &str) -> Result<TcpStream, String> {
 /// because visitors read them.
 async fn get(url: &str) -> Result<(), String> {
     let client = client(Proxy::Never).timeout(WITHIN);
-    // Plain HTTP is spared the loading of the system's CAs, twice a second.
+    // Plain HTTP needs no CAs, which would otherwise be loaded twice a second.
     let client = if url.starts_with("http://") { client.tls_certs_only([]) } else { client };
     let status = client.build().map_err(cause)?.get(url).send().await.map_err(cause)?.status();
     if status.is_server_error() { Err(status.to_string()) } else { Ok(()) }

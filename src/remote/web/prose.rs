@@ -57,6 +57,7 @@ fn with_commands(words: &str, is_host: &dyn Fn(&str) -> bool) -> Markup {
             _ => part.to_owned(),
         }
     });
+
     html! {
         @for (place, part) in marked.split('`').enumerate() {
             @if place % 2 == 1 { code { (part) } } @else { (part) }
@@ -75,6 +76,7 @@ fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
         if !(is_verb || is_value || word.starts_with("--") || is_host(word)) {
             break;
         }
+
         length += " ".len() + word.len();
         if word != with_punctuation {
             break;

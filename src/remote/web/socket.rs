@@ -85,6 +85,7 @@ pub(super) async fn once_available(
 pub(super) async fn serve(listener: TcpListener, web: &Web) {
     let slots = Arc::new(Semaphore::new(CONNECTIONS));
     let router = web.router();
+
     loop {
         // If all slots are taken, new connections wait in the listener's queue.
         let slot = slots.clone().acquire_owned().await.expect("it is never closed");
@@ -98,6 +99,7 @@ pub(super) async fn serve(listener: TcpListener, web: &Web) {
                     let Some(client) = web.0.clients.admit(from) else { continue };
                     Some(client)
                 };
+
                 let router = router.clone();
                 // Sends small answers at once.
                 let _ = stream.set_nodelay(true);
@@ -128,7 +130,7 @@ struct ClientUsage {
 #[derive(Debug)]
 pub(super) struct ClientSlot {
     client: IpAddr,
-    all: ClientLimits,
+    limits: ClientLimits,
 }
 
 impl ClientLimits {
@@ -137,9 +139,9 @@ impl ClientLimits {
     pub(super) fn admit(&self, client: IpAddr) -> Option<ClientSlot> {
         let client = client.to_canonical();
         let mut all = self.all();
-        let known = all.entry(client).or_default();
-        if known.count >= AT_ONCE {
-            if !std::mem::replace(&mut known.is_logged, true) {
+        let usage = all.entry(client).or_default();
+        if usage.count >= AT_ONCE {
+            if !std::mem::replace(&mut usage.is_logged, true) {
                 tracing::warn!(
                     "{client} has {AT_ONCE} connections to the web UI, and further ones are refused; \
                      if it is a proxy, add `proxies: {client}` under `page:` in spot.yaml"
@@ -147,8 +149,9 @@ impl ClientLimits {
             }
             return None;
         }
-        known.count += 1;
-        Some(ClientSlot { client, all: self.clone() })
+
+        usage.count += 1;
+        Some(ClientSlot { client, limits: self.clone() })
     }
 
     fn all(&self) -> MutexGuard<'_, BTreeMap<IpAddr, ClientUsage>> {
@@ -158,10 +161,10 @@ impl ClientLimits {
 
 impl Drop for ClientSlot {
     fn drop(&mut self) {
-        let mut all = self.all.all();
-        if let Some(known) = all.get_mut(&self.client) {
-            known.count -= 1;
-            if known.count == 0 {
+        let mut all = self.limits.all();
+        if let Some(usage) = all.get_mut(&self.client) {
+            usage.count -= 1;
+            if usage.count == 0 {
                 all.remove(&self.client);
             }
         }
@@ -209,6 +212,7 @@ mod tests {
         let peer = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         let (mut stream, _) = listener.accept().await.unwrap();
         set_write_timeout(&stream, Duration::from_millis(300)).unwrap();
+
         let endless = async { while stream.write_all(&[0; 65_536]).await.is_ok() {} };
         tokio::time::timeout(Duration::from_secs(30), endless).await.expect("it is over");
         drop(peer);
@@ -216,16 +220,19 @@ mod tests {
 
     #[test]
     fn one_client_cannot_use_all_connections() {
-        let all = ClientLimits::default();
+        let limits = ClientLimits::default();
         let greedy = "192.0.2.1".parse().unwrap();
         let other = "192.0.2.2".parse().unwrap();
-        let mut there: Vec<ClientSlot> = std::iter::from_fn(|| all.admit(greedy)).collect();
-        assert_eq!(there.len(), AT_ONCE);
-        assert!(all.admit("::ffff:192.0.2.1".parse().unwrap()).is_none(), "it is the same one");
-        assert!(all.admit(other).is_some(), "another one is still let in");
-        there.pop();
-        assert!(all.admit(greedy).is_some(), "who leaves makes room");
-        there.clear();
-        assert!(all.all().is_empty(), "closed connections are forgotten");
+
+        let mut slots: Vec<ClientSlot> = std::iter::from_fn(|| limits.admit(greedy)).collect();
+        assert_eq!(slots.len(), AT_ONCE);
+        assert!(limits.admit("::ffff:192.0.2.1".parse().unwrap()).is_none(), "it is the same one");
+        assert!(limits.admit(other).is_some(), "another one is still let in");
+
+        slots.pop();
+        assert!(limits.admit(greedy).is_some(), "who leaves makes room");
+
+        slots.clear();
+        assert!(limits.all().is_empty(), "closed connections are forgotten");
     }
 }

@@ -26,10 +26,10 @@ pub(super) async fn forward_to_successor(
         None => return next.run(request).await,
         Some(None) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
         Some(Some(successor)) => {
-            let answer = TowerToHyperService::new(successor.router()).call(request);
-            answer.await.into_response()
+            TowerToHyperService::new(successor.router()).call(request).await.into_response()
         }
     };
+
     response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     response
 }

@@ -22,7 +22,7 @@ const HOSTILE: &str = "<script>alert(1)</script>\"'onload=x&/../\u{202e}";
 struct Fixture {
     address: SocketAddr,
     publications: watch::Sender<Arc<Published>>,
-    asks: mpsc::Receiver<Submission>,
+    submissions: mpsc::Receiver<Submission>,
 }
 
 /// A cluster with one host of that name: it is on, has a blocked action, and runs a guest.
@@ -45,6 +45,7 @@ fn published(name: &str) -> Arc<Published> {
     };
     let civil = "2026-11-23T11:00:00Z".parse().unwrap();
     let mut status = service_state.blank_status(Moment { civil, monotonic: Duration::ZERO });
+
     let hold = json!({ "code": "x", "host": name, "guest": null, "sentence": name, "remedy": name,
         "until": null });
     let host: HostView = serde_json::from_value(json!({
@@ -58,6 +59,7 @@ fn published(name: &str) -> Arc<Published> {
             "until": null, "usual_seconds": 90 },
     }))
     .unwrap();
+
     status.hosts = vec![host];
     status.gaps = vec![name.into(), name.into()];
     status.quorate = Some(true);
@@ -70,6 +72,7 @@ fn published(name: &str) -> Arc<Published> {
         serde_json::from_value(json!([{ "id": 7, "purpose": format!("empty {name}"),
         "host": name, "requests": [name], "since": "2026-11-23T10:59:00Z" }]))
         .unwrap();
+
     Arc::new(Published::unplanned(status))
 }
 
@@ -93,7 +96,7 @@ fn fixture(name: &str, password: bool, private: bool) -> Fixture {
 
 fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> Fixture {
     let (publications, watched) = watch::channel(published(name));
-    let (mailbox, asks) = mpsc::channel(4);
+    let (mailbox, submissions) = mpsc::channel(4);
     let feed = ServiceFeed {
         mailbox,
         published: watched,
@@ -101,6 +104,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
         process_counters: Arc::new(ProcessCounters::default),
     };
+
     let settings = WebSettings {
         password: password.then(|| Secret::new(PASSWORD)),
         names: vec!["spot.example.org".into()],
@@ -108,12 +112,13 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
         proxies: vec!["127.0.0.1".parse().unwrap()],
         zone: TimeZone::UTC,
     };
+
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
     let listener = tokio::net::TcpListener::from_std(listener).unwrap();
     tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
-    Fixture { address, publications, asks }
+    Fixture { address, publications, submissions }
 }
 
 /// The server's answer.
@@ -125,8 +130,12 @@ struct Answer {
 
 impl Answer {
     fn cookie(&self) -> String {
-        let line = self.head.lines().find_map(|line| line.strip_prefix("set-cookie: "));
-        line.and_then(|line| line.split(';').next()).unwrap_or_default().to_owned()
+        self.head
+            .lines()
+            .find_map(|line| line.strip_prefix("set-cookie: "))
+            .and_then(|line| line.split(';').next())
+            .unwrap_or_default()
+            .to_owned()
     }
 }
 
@@ -141,8 +150,10 @@ impl Fixture {
         );
         // The server may close the connection while a request that is too long is still being sent.
         let _ = stream.write_all(whole.as_bytes()).await;
+
         let mut bytes = Vec::new();
         let _ = tokio::time::timeout(LIMIT, stream.read_to_end(&mut bytes)).await.unwrap();
+
         let text = String::from_utf8_lossy(&bytes).into_owned();
         let (head, body) = text.split_once("\r\n\r\n").unwrap_or((&text, ""));
         let status = head.get(9..12).and_then(|code| code.parse().ok()).unwrap_or(0);
@@ -164,6 +175,7 @@ impl Fixture {
         let given = format!("name=anna&password={}", PASSWORD.replace(' ', "+"));
         let answer = self.post("/login", "", &given).await;
         assert_eq!(answer.status, 303, "{}", answer.body);
+
         let cookie = format!("\nCookie: {}", answer.cookie());
         let page = self.get("/", &cookie).await.body;
         let (_, form) = page.split_once("name=\"form\" value=\"").expect("the form to log out");
@@ -178,8 +190,9 @@ async fn answered(fixture: &mut Fixture) -> (Command, String) {
 
 /// The same, with other people who need the host.
 async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, String) {
-    let asking = tokio::time::timeout(LIMIT, fixture.asks.recv()).await.unwrap().unwrap();
-    let said = match &asking.command {
+    let submission =
+        tokio::time::timeout(LIMIT, fixture.submissions.recv()).await.unwrap().unwrap();
+    let reply = match &submission.command {
         Command::Preview { .. } => CommandReply::Preview {
             sentences: vec!["so it would".into()],
             others: others.iter().map(|other| (*other).into()).collect(),
@@ -190,8 +203,9 @@ async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, St
         },
         _ => CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() },
     };
-    asking.reply_to.unwrap().send(said).unwrap();
-    (asking.command, asking.by)
+
+    submission.reply_to.unwrap().send(reply).unwrap();
+    (submission.command, submission.by)
 }
 
 fn inside<T>(story: impl Future<Output = T>) -> T {
@@ -213,6 +227,7 @@ fn a_hostile_name_is_escaped_on_every_page() {
         let (cookie, _) = fixture.logged_in().await;
         let host = page::encoded(HOSTILE);
         let script = page::encoded("<script>alert(2)</script>");
+
         for path in [
             "/".to_owned(),
             format!("/host/{host}"),
@@ -227,6 +242,7 @@ fn a_hostile_name_is_escaped_on_every_page() {
             assert_eq!(answer.body.matches("<script").count(), 1, "{path}: only our own");
             assert!(!shown(&answer.body).contains('\u{202e}'), "{path} turns the line around");
         }
+
         let path = format!("/ask/release/{host}?hours={script}&because={script}");
         let (answer, _asked) = tokio::join!(
             async {
@@ -234,21 +250,24 @@ fn a_hostile_name_is_escaped_on_every_page() {
                 let other = Fixture {
                     address: fixture.address,
                     publications: fixture.publications.clone(),
-                    asks: mpsc::channel(1).1,
+                    submissions: mpsc::channel(1).1,
                 };
                 other.get(&path, &cookie).await
             },
             async {
-                tokio::time::timeout(LIMIT, fixture.asks.recv()).await.unwrap().map(|asking| {
-                    asking.reply_to.unwrap().send(CommandReply::Refused {
-                        sentence: HOSTILE.into(),
-                        remedy: HOSTILE.into(),
-                    })
-                })
+                tokio::time::timeout(LIMIT, fixture.submissions.recv()).await.unwrap().map(
+                    |submission| {
+                        submission.reply_to.unwrap().send(CommandReply::Refused {
+                            sentence: HOSTILE.into(),
+                            remedy: HOSTILE.into(),
+                        })
+                    },
+                )
             },
         );
         assert_eq!(answer.status, 200);
         assert_eq!(answer.body.matches("<script").count(), 1);
+
         let strange = fixture.get("/", &format!("\nHost: {}.evil.net", "<script>")).await;
         assert_eq!(strange.body.matches("<script").count(), 1, "{}", strange.body);
     });
@@ -269,8 +288,10 @@ fn every_response_has_strict_security_headers() {
                 assert!(head.contains(part), "{path}: {part}\n{head}");
             }
         }
+
         let body = fixture.get("/", "").await.body;
         assert!(!body.contains(" style=") && !body.contains(" onclick="), "nothing inline");
+
         let tag = fixture.get("/style.css", "").await.head;
         let tag = tag.lines().find_map(|line| line.strip_prefix("etag: ")).unwrap().to_owned();
         assert_eq!(fixture.get("/style.css", &format!("\nIf-None-Match: {tag}")).await.status, 304);
@@ -287,7 +308,7 @@ fn without_a_password_no_command_is_accepted() {
         assert_eq!(fixture.post("/ask/down/host1", "", "form=").await.status, 403);
         assert_eq!(fixture.post("/login", "", "password=").await.status, 403);
         assert_eq!(fixture.get("/login", "").await.status, 403);
-        assert!(fixture.asks.try_recv().is_err());
+        assert!(fixture.submissions.try_recv().is_err());
     });
 }
 
@@ -298,6 +319,7 @@ fn only_forms_of_the_same_session_are_accepted() {
         let (cookie, form) = fixture.logged_in().await;
         let path = "/ask/release/host1";
         let right = format!("form={form}");
+
         for (more, body, why) in [
             ("", right.as_str(), "without a session"),
             (cookie.as_str(), "form=", "without the session's number"),
@@ -306,28 +328,30 @@ fn only_forms_of_the_same_session_are_accepted() {
             let answer = fixture.post(path, more, body).await;
             assert!(matches!(answer.status, 401 | 403), "{why}: {}", answer.status);
         }
+
         let kind = "Content-Type: application/x-www-form-urlencoded";
         for origin in ["", "\nOrigin: http://evil.net", "\nOrigin: null"] {
             let head = format!("POST {path} HTTP/1.1{cookie}\n{kind}{origin}");
             assert_eq!(fixture.send(&head, &right).await.status, 403, "{origin}");
         }
-        assert!(fixture.asks.try_recv().is_err(), "nothing of that reached the service");
+        assert!(fixture.submissions.try_recv().is_err(), "nothing of that reached the service");
 
         let other = Fixture {
             address: fixture.address,
             publications: fixture.publications.clone(),
-            asks: mpsc::channel(1).1,
+            submissions: mpsc::channel(1).1,
         };
-        let (answer, (ask, by)) = tokio::join!(other.post(path, &cookie, &right), async {
+        let (answer, (command, by)) = tokio::join!(other.post(path, &cookie, &right), async {
             // The preview is repeated before the action.
             assert!(matches!(answered(&mut fixture).await.0, Command::Preview { .. }));
             answered(&mut fixture).await
         });
-        assert_eq!((answer.status, ask), (303, Command::Release { host: "host1".into() }));
+        assert_eq!((answer.status, command), (303, Command::Release { host: "host1".into() }));
         assert_eq!(by, "anna (at the page)");
-        let (shown, (ask, _)) =
+
+        let (shown, (command, _)) =
             tokio::join!(other.get("/ask/thaw/host1", &cookie), answered(&mut fixture));
-        assert!(matches!(ask, Command::Preview { .. }) && shown.body.contains("So it would"));
+        assert!(matches!(command, Command::Preview { .. }) && shown.body.contains("So it would"));
 
         assert_eq!(fixture.post("/logout", &cookie, "form=").await.status, 403);
         assert_eq!(fixture.post("/logout", &cookie, &right).await.status, 303);
@@ -344,25 +368,26 @@ fn a_button_ends_only_the_leases_listed_beside_it() {
         let other = Fixture {
             address: fixture.address,
             publications: fixture.publications.clone(),
-            asks: mpsc::channel(1).1,
+            submissions: mpsc::channel(1).1,
         };
         let path = "/ask/down/host1";
         let named = ["this ends: bert asked for it"];
+
         let early = format!("form={form}&others=");
         let (answer, _) =
             tokio::join!(other.post(path, &cookie, &early), answered_naming(&mut fixture, &named));
         assert_eq!(answer.status, 200, "asked once more");
         assert!(answer.body.contains(named[0]), "{}", answer.body);
-        assert!(fixture.asks.try_recv().is_err(), "nothing was done");
+        assert!(fixture.submissions.try_recv().is_err(), "nothing was done");
 
         let yes = format!("form={form}&others=this+ends:+bert+asked+for+it");
-        let (answer, ask) = tokio::join!(other.post(path, &cookie, &yes), async {
+        let (answer, command) = tokio::join!(other.post(path, &cookie, &yes), async {
             answered_naming(&mut fixture, &named).await;
             answered(&mut fixture).await.0
         });
         let hosts = vec!["host1".into()];
         let down = Command::Down { hosts, until: None, for_seconds: None, leave_others: false };
-        assert_eq!((answer.status, ask), (303, down));
+        assert_eq!((answer.status, command), (303, down));
     });
 }
 
@@ -373,9 +398,12 @@ fn the_login_redirects_only_to_the_requested_page() {
         let given = format!("name=anna&password={}", PASSWORD.replace(' ', "+"));
         let leads = async |more: &str, body: &str| {
             let head = fixture.post("/login", more, body).await.head;
-            let line = head.lines().find_map(|line| line.strip_prefix("location: "));
-            line.unwrap_or_default().to_owned()
+            head.lines()
+                .find_map(|line| line.strip_prefix("location: "))
+                .unwrap_or_default()
+                .to_owned()
         };
+
         for (from, to) in [
             ("http://spot/ask/up/host1?hours=4", "/ask/up/host1?hours=4"),
             ("http://spot/login", "/"),
@@ -384,10 +412,12 @@ fn the_login_redirects_only_to_the_requested_page() {
         ] {
             assert_eq!(leads(&format!("\nReferer: {from}"), &given).await, to, "{from}");
         }
+
         let wrong =
             fixture.post("/login", "\nReferer: http://spot/ask/up/host1", "password=no").await;
         assert!(wrong.body.contains("name=\"to\" value=\"/ask/up/host1\""), "{}", wrong.body);
         assert_eq!(leads("", &format!("{given}&to=/ask/up/host1")).await, "/ask/up/host1");
+
         for odd in ["", "%5C", "%09", "%0A", "%0D", "%00", "%7F", "+", "%C2%A0"] {
             let body = format!("{given}&to=/{odd}/evil.example.net");
             assert_eq!(leads("", &body).await, "/", "{odd}");
@@ -418,6 +448,7 @@ fn behind_a_proxy_failed_logins_delay_only_their_client() {
             let from = format!("\nX-Forwarded-For: {from}");
             fixture.post("/login", &from, "password=guess").await.status
         };
+
         for _ in 0..5 {
             assert_eq!(guess("203.0.113.7").await, 403);
         }
@@ -443,11 +474,13 @@ fn behind_a_proxy_slow_requests_keep_out_only_their_client() {
             let from = format!("\nX-Forwarded-For: {from}");
             async move { fixture.get(path, &from).await.status }
         };
+
         for _ in 0..60 {
             tokio::task::spawn_local(ask("/history", "192.168.1.20"));
         }
         let refused = async { while ask("/style.css", "192.168.1.20").await != 503 {} };
         tokio::time::timeout(LIMIT, refused).await.expect("it has too many requests");
+
         assert_eq!(ask("/style.css", "10.0.0.1, 192.168.1.20").await, 503, "whatever it claims");
         assert_eq!(ask("/style.css", "192.168.1.21").await, 200);
         drop(over);
@@ -459,6 +492,7 @@ fn a_scraper_with_an_old_password_locks_out_no_user() {
     inside(async {
         let fixture = fixture("host1", true, true);
         let right = format!("\nAuthorization: Bearer {PASSWORD}");
+
         for _ in 0..4 {
             assert_eq!(fixture.post("/login", "", "password=guess").await.status, 403);
         }
@@ -467,14 +501,17 @@ fn a_scraper_with_an_old_password_locks_out_no_user() {
         assert_eq!(fixture.post("/login", "", "password=guess").await.status, 429, "the sixth");
         assert_eq!(fixture.get("/metrics", &right).await.status, 200, "machines are not kept out");
     });
+
     inside(async {
         let fixture = fixture("host1", true, true);
         let small = format!("\nAuthorization: bearer {PASSWORD}");
         assert_eq!(fixture.get("/metrics", &small).await.status, 200);
+
         for _ in 0..5 {
             let old = fixture.get("/metrics", "\nAuthorization: Bearer old").await;
             assert_eq!(old.status, 401);
         }
+
         let right = format!("\nAuthorization: Bearer {PASSWORD}");
         for host in ["", "\nHost: any.example.net"] {
             let Answer { status, head, body } =
@@ -495,12 +532,15 @@ fn a_private_page_shows_nothing_before_the_login() {
             assert_eq!(status, 401, "{path}");
             assert!(body.contains("Password") && !body.contains("host1"), "{path}: {body}");
         }
+
         // The script learns from this status that it must show the login.
         assert_eq!(fixture.send("HEAD /events HTTP/1.1", "").await.status, 401);
         assert_eq!(fixture.get("/events", "").await.status, 401);
         assert_eq!(fixture.get("/metrics", "").await.status, 401);
+
         let bearer = format!("\nAuthorization: Bearer {PASSWORD}");
         assert_eq!(fixture.get("/metrics", &bearer).await.status, 200);
+
         let (cookie, _) = fixture.logged_in().await;
         assert!(fixture.get("/", &cookie).await.body.contains("host1"));
     });
@@ -530,14 +570,17 @@ fn metrics_under_an_unknown_host_name_need_the_password() {
             assert_eq!(answer.status, 421, "{more}");
             assert!(!answer.body.contains("host1"), "{}", answer.body);
         }
+
         let right = format!("{strange}\nAuthorization: Bearer {PASSWORD}");
         assert_eq!(fixture.get("/metrics", &right).await.status, 200);
         assert_eq!(fixture.get("/", &right).await.status, 421, "that opens the metrics alone");
+
         for host in ["192.168.1.11:8010", "[fd00::11]:8010", "pve1:8010", "spot.example.org"] {
             let answer = fixture.get("/metrics", &format!("\nHost: {host}")).await;
             assert_eq!(answer.status, 200, "{host}");
         }
     });
+
     inside(async {
         let fixture = fixture("host1", false, false);
         let bearer = "\nHost: evil.example.net\nAuthorization: Bearer ";
@@ -552,12 +595,15 @@ fn requests_that_are_too_large_too_long_or_misdirected_are_refused() {
         let long = "x".repeat(1 << 20);
         let answer = fixture.post("/login", "", &format!("password={long}")).await;
         assert!(matches!(answer.status, 413 | 0), "{}", answer.status);
+
         let answer = fixture.get(&format!("/?{}", &long[..100_000]), "").await;
         assert!(matches!(answer.status, 414 | 431 | 0), "{}", answer.status);
+
         assert_eq!(fixture.get("/nowhere", "").await.status, 404);
         assert_eq!(fixture.get("/host/host9", "").await.status, 404);
         assert_eq!(fixture.get("/undertaking/x", "").await.status, 400);
         assert_eq!(fixture.post("/", "", "").await.status, 405);
+
         let (cookie, _) = fixture.logged_in().await;
         assert_eq!(fixture.get("/ask/fence/host1", &cookie).await.status, 404);
         assert_eq!(fixture.get("/", "").await.status, 200, "and it still answers");
@@ -572,23 +618,30 @@ fn events_of_a_private_page_end_with_the_session() {
         let mut stream = TcpStream::connect(fixture.address).await.unwrap();
         let head = format!("GET /events HTTP/1.1\nHost: spot{cookie}\n\n").replace('\n', "\r\n");
         stream.write_all(head.as_bytes()).await.unwrap();
-        let mut told = String::new();
+
+        let mut received = String::new();
         let mut bytes = [0; 4096];
-        while !told.contains("data: 2026-11-23T11:00:00Z") {
+        while !received.contains("data: 2026-11-23T11:00:00Z") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
-            told += &String::from_utf8_lossy(&bytes[..read]);
+            received += &String::from_utf8_lossy(&bytes[..read]);
         }
+
         let left = fixture.post("/logout", &cookie, &format!("form={form}")).await;
         assert_eq!(left.status, 303);
+
         let mut later = (*published("host1")).clone();
         later.status.at = "2026-11-23T11:00:30Z".parse().unwrap();
         fixture.publications.send_replace(Arc::new(later));
-        while !told.ends_with("0\r\n\r\n") {
+        while !received.ends_with("0\r\n\r\n") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
-            assert_ne!(read, 0, "{told}");
-            told += &String::from_utf8_lossy(&bytes[..read]);
-            assert!(!told.contains("11:00:30Z"), "a turn was sent to a closed connection: {told}");
+            assert_ne!(read, 0, "{received}");
+            received += &String::from_utf8_lossy(&bytes[..read]);
+            assert!(
+                !received.contains("11:00:30Z"),
+                "a turn was sent to a closed connection: {received}"
+            );
         }
+
         let again = fixture.get("/events", &cookie).await;
         assert_eq!(again.status, 401);
     });
@@ -611,13 +664,16 @@ fn an_old_operation_is_found_by_an_extended_search() {
             })
         };
         let fixture = fixture_with("host1", false, false, Arc::new(search));
+
         let newest = fixture.get("/undertaking/7", "").await.body;
-        let way = "/undertaking/7?before=4321";
-        assert!(newest.contains(&format!("href=\"{way}\"")), "{newest}");
+        let older_page = "/undertaking/7?before=4321";
+        assert!(newest.contains(&format!("href=\"{older_page}\"")), "{newest}");
         assert!(!newest.contains("of long ago") && newest.contains("Searched back to"));
+
         let searched = fixture.get("/history?words=%237", "").await.body;
         assert!(searched.contains("Searched back to"), "by its number: {searched}");
-        let older = fixture.get(way, "").await.body;
+
+        let older = fixture.get(older_page, "").await.body;
         assert!(older.contains("of long ago") && !older.contains("?before="), "{older}");
         assert!(older.contains("href=\"/undertaking/7\""), "and back: {older}");
     });
@@ -635,11 +691,14 @@ fn concurrent_journal_reads_are_limited_without_blocking_threads() {
             Ok(SearchResults::default())
         };
         let fixture = Arc::new(fixture_with("host1", false, false, Arc::new(search)));
-        let read = |_| {
-            let fixture = fixture.clone();
-            tokio::task::spawn_local(async move { fixture.get("/history", "").await.status })
-        };
-        let reads: Vec<_> = (0..3 * READS).map(read).collect();
+
+        let reads: Vec<_> = (0..3 * READS)
+            .map(|_| {
+                let fixture = fixture.clone();
+                tokio::task::spawn_local(async move { fixture.get("/history", "").await.status })
+            })
+            .collect();
+
         for place in 0..reads.len() {
             tokio::time::timeout(LIMIT, begins.recv()).await.unwrap().unwrap();
             if place + 1 >= READS {
@@ -649,6 +708,7 @@ fn concurrent_journal_reads_are_limited_without_blocking_threads() {
                 go_on.send(()).unwrap();
             }
         }
+
         for _ in 1..READS {
             go_on.send(()).unwrap();
         }
@@ -664,26 +724,32 @@ fn events_report_every_turn_and_end_with_the_service() {
         let fixture = fixture("host1", false, false);
         let mut stream = TcpStream::connect(fixture.address).await.unwrap();
         stream.write_all(b"GET /events HTTP/1.1\r\nHost: spot\r\n\r\n").await.unwrap();
-        let mut told = String::new();
+
+        let mut received = String::new();
         let mut bytes = [0; 4096];
-        while !told.contains("data: 2026-11-23T11:00:00Z") {
+        while !received.contains("data: 2026-11-23T11:00:00Z") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
-            told += &String::from_utf8_lossy(&bytes[..read]);
+            received += &String::from_utf8_lossy(&bytes[..read]);
         }
-        assert!(told.contains("content-type: text/event-stream") && told.contains("event: turn"));
+        assert!(
+            received.contains("content-type: text/event-stream")
+                && received.contains("event: turn")
+        );
+
         let mut later = (*published("host1")).clone();
         later.status.at = "2026-11-23T11:00:30Z".parse().unwrap();
         fixture.publications.send_replace(Arc::new(later));
-        while !told.contains("data: 2026-11-23T11:00:30Z") {
+        while !received.contains("data: 2026-11-23T11:00:30Z") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
-            told += &String::from_utf8_lossy(&bytes[..read]);
+            received += &String::from_utf8_lossy(&bytes[..read]);
         }
+
         drop(fixture.publications);
         // The final empty chunk: the stream ends in order, so an `EventSource` reconnects.
-        while !told.ends_with("0\r\n\r\n") {
+        while !received.ends_with("0\r\n\r\n") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
-            assert_ne!(read, 0, "{told}");
-            told += &String::from_utf8_lossy(&bytes[..read]);
+            assert_ne!(read, 0, "{received}");
+            received += &String::from_utf8_lossy(&bytes[..read]);
         }
     });
 }
@@ -697,10 +763,16 @@ fn with_host3(state: &str, codes: &[&str]) -> Status {
         serde_json::from_value(hold).unwrap()
     };
     status.holds = codes.iter().map(hold).collect();
+
     let host = &mut status.hosts[0];
-    (host.state, host.holds) = (state.into(), status.holds.clone());
-    (host.frozen, host.draining, host.testing_wake) = (false, false, false);
-    (status.trouble, status.policy.refused) = (None, None);
+    host.state = state.into();
+    host.holds = status.holds.clone();
+    host.frozen = false;
+    host.draining = false;
+    host.testing_wake = false;
+
+    status.trouble = None;
+    status.policy.refused = None;
     status
 }
 
@@ -716,6 +788,7 @@ fn a_member_that_spot_does_not_know_is_a_fault_of_the_whole_and_not_of_that_host
         let fixture = fixture("host3", false, false);
         let status = with_host3("awake", &["no_url"]);
         fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
+
         assert_eq!(fixture.get("/ok", "").await.status, 503);
         assert_eq!(fixture.get("/ok/host3", "").await.status, 200);
         assert!(fixture.get("/summary", "").await.body.contains(r#""problems":1"#));
@@ -744,6 +817,7 @@ fn monitors_are_content_with_a_guest_that_is_off_on_purpose() {
                 "status": stopped.map_or("running", |_| "stopped"), "put_away": put_away }]);
             status.guests = serde_json::from_value(guests).unwrap();
             fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
+
             for path in ["/ok/201", "/ok/films"] {
                 assert_eq!(fixture.get(path, "").await.status, expected, "{state} {stopped:?}");
             }
@@ -770,16 +844,19 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             ("unknown", &[], 503),
         ] {
             fixture.publications.send_replace(listed(&mut list, with_host3(state, codes)));
+
             for path in ["/ok", "/ok/host3"] {
                 let answer = fixture.get(path, "").await;
                 assert_eq!(answer.status, expected, "{path} {state} {codes:?}: {}", answer.body);
             }
+
             let summary = fixture.get("/summary", "").await;
             let fields: serde_json::Map<_, _> = serde_json::from_str(&summary.body).unwrap();
             assert_eq!((summary.status, &fields["ok"]), (200, &json!(expected == 200)));
             assert_eq!(fields["host_host3"], spot_planner::status::StateCode::from(state).word());
             assert!(fields.values().all(|value| !value.is_object() && !value.is_array()));
         }
+
         assert_eq!(fixture.get("/ok/host9", "").await.status, 404);
         for (quorate, of_host) in [(Some(false), 200), (None, 503)] {
             let mut status = with_host3("resting", &[]);
@@ -788,6 +865,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             assert_eq!(fixture.get("/ok", "").await.status, 503);
             assert_eq!(fixture.get("/ok/host3", "").await.status, of_host);
         }
+
         // A socket that is off is named although the cluster cannot be seen.
         let mut status = with_host3("unknown", &["socket_off"]);
         status.quorate = None;
@@ -806,6 +884,7 @@ fn monitors_of_a_private_page_send_its_password() {
             .publications
             .send_replace(Arc::new(Published::unplanned(with_host3("resting", &[]))));
         let bearer = format!("\nHost: any.example.net\nAuthorization: Bearer {PASSWORD}");
+
         for path in ["/ok", "/ok/host3", "/summary"] {
             assert_eq!(fixture.get(path, "").await.status, 401, "{path}");
             assert_eq!(fixture.get(path, &bearer).await.status, 200, "{path}");
@@ -821,6 +900,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
         status.hosts[0].reasons[0].sentence = "its only reason".into();
         status.hosts[0].usage.cpu_percent = Some(7);
         fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
+
         let page = fixture.get("/host/host3", "").await.body;
         let parts = [
             "<p>wake_failing",
@@ -848,6 +928,7 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         host.holds[0].remedy = remedy;
         host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
         fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+
         let page = fixture.get("/host/host3", "").await.body;
         let button = "href=\"/ask/release/host3\">return host3 to its schedule</a>";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");
@@ -866,6 +947,7 @@ fn the_history_keeps_the_case_of_a_user_whom_the_status_no_longer_names() {
             Ok(SearchResults { entries: vec![shown.clone()], ..SearchResults::default() })
         };
         let fixture = fixture_with("host3", false, false, Arc::new(search));
+
         let page = fixture.get("/history", "").await.body;
         assert!(page.contains(">bert (web) unfroze host3."), "{page}");
     });
@@ -876,20 +958,23 @@ async fn a_card_offers_another_hour_after_the_login() {
     let work = async {
         let mut fixture = fixture("host3", true, false);
         let mut thawed = (*published("host3")).clone();
-        (thawed.status.hosts[0].frozen, thawed.status.hosts[0].draining) = (false, false);
+        thawed.status.hosts[0].frozen = false;
+        thawed.status.hosts[0].draining = false;
         let goes_off = thawed.status.hosts[0].reasons[0].until;
         fixture.publications.send_replace(Arc::new(thawed));
+
         assert!(!fixture.get("/", "").await.body.contains("Another hour"));
         assert_eq!(fixture.post("/host/host3/hour", "", "").await.status, 401);
+
         let (cookie, form) = fixture.logged_in().await;
         assert!(fixture.get("/", &cookie).await.body.contains("action=\"/host/host3/hour\""));
         assert_eq!(fixture.post("/host/host3/hour", &cookie, "form=wrong").await.status, 403);
 
-        let mut asks = std::mem::replace(&mut fixture.asks, mpsc::channel(1).1);
+        let mut submissions = std::mem::replace(&mut fixture.submissions, mpsc::channel(1).1);
         let shown = format!("form={form}&goes_off={}", goes_off.unwrap());
         let mut press = async |body: &str| {
             let service = async {
-                let Submission { command, reply_to, .. } = asks.recv().await.unwrap();
+                let Submission { command, reply_to, .. } = submissions.recv().await.unwrap();
                 let taken = CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() };
                 reply_to.unwrap().send(taken).unwrap();
                 command
@@ -898,11 +983,14 @@ async fn a_card_offers_another_hour_after_the_login() {
                 tokio::join!(fixture.post("/host/host3/hour", &cookie, body), service);
             (answer.status, command)
         };
+
         let expected = (303, Command::AnotherHour { host: "host3".into(), goes_off });
         assert_eq!(press(&format!("form={form}")).await, expected);
+
         // The second click of a double click arrives when the host's end has moved.
         fixture.publications.send_replace(published("host3"));
         assert_eq!(press(&shown).await, expected);
     };
+
     LocalSet::new().run_until(work).await;
 }

@@ -47,6 +47,7 @@ fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
     // If `spot` has never seen the host start, the bar uses the wake's time limit.
     let limit = wake.until.map(|until| seconds_between(wake.since, until));
     let whole = wake.usual_seconds.or(limit).unwrap_or(elapsed).max(1);
+
     html! {
         div.progress {
             progress value=(elapsed.min(whole)) max=(whole)
@@ -83,6 +84,7 @@ fn draining(drain: &OperationView, host: &HostView, past: &ClusterHistory) -> Ma
     let gone: Vec<_> = past.departures.iter().filter(is_by_drain).collect();
     let all = gone.len() + host.guests.len();
     let pace = gone.iter().rev().find_map(|departure| departure.pace);
+
     html! {
         @if all > 0 {
             div.progress {

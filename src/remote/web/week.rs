@@ -27,6 +27,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
+
     let ctx = PageContext::new(&web, &headers);
     let past = web.past(ctx.status().at).await;
     let unread = past.as_ref().err().cloned();
@@ -34,6 +35,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let week = Week::of(&ctx.published, &past.on_times, None);
     let days = days(&week, &ctx.local.zone);
     let (past_chart, coming_chart) = charts(&ctx, &week, &days);
+
     let body = html! {
         section.card id="ahead" data-live aria-labelledby="ahead-title" {
             h1 id="ahead-title" { "The coming week" }
@@ -106,9 +108,13 @@ fn charts<'a>(
 
 /// When `spot` first observed the hosts, or else the beginning of the week.
 fn known_since(ctx: &PageContext<'_>, week: &Week) -> Timestamp {
-    let first_periods = week.hosts.iter().filter_map(|hours| hours.past.first());
-    let first_observation =
-        first_periods.map(|period| period.from).chain(ctx.status().savings.since).min();
+    let first_observation = week
+        .hosts
+        .iter()
+        .filter_map(|hours| hours.past.first())
+        .map(|period| period.from)
+        .chain(ctx.status().savings.since)
+        .min();
     first_observation.unwrap_or(week.at).max(week.from)
 }
 
@@ -136,10 +142,11 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
 /// The bar of a host from this morning on, with `beside` next to it and its periods in words below.
 fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup {
     let ctx = chart.ctx;
-    let periods = Vec::from_iter(hours.past.iter().chain(&hours.planned));
     let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.planned));
-    let drawn = Vec::from_iter(periods.iter().copied().filter(|period| chart.shows(period)));
-    let kinds = BTreeSet::from_iter(drawn.iter().map(|period| period.kind));
+    let drawn: Vec<_> =
+        hours.past.iter().chain(&hours.planned).filter(|period| chart.shows(period)).collect();
+    let kinds: BTreeSet<_> = drawn.iter().map(|period| period.kind).collect();
+
     html! {
         (chart.bars(&label, &drawn, &booked_off(ctx, hours)))
         (beside)
@@ -155,8 +162,11 @@ fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup 
 }
 
 fn booked_off<'c>(ctx: &'c PageContext<'_>, hours: &HostWeek) -> Vec<&'c BookingView> {
-    let all = ctx.status().bookings.iter();
-    all.filter(|booking| booking.host == hours.host && booking.wants == Wants::Off).collect()
+    ctx.status()
+        .bookings
+        .iter()
+        .filter(|booking| booking.host == hours.host && booking.wants == Wants::Off)
+        .collect()
 }
 
 /// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
@@ -164,16 +174,18 @@ fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
     if periods.is_empty() {
         return "off".to_owned();
     }
-    let unbroken =
-        periods.chunk_by(|period, next| period.until == next.from && period.open == next.open);
-    let spans = unbroken.map(|span| {
-        if span[0].open {
-            format!("may be on from {}", ctx.local.when(span[0].from))
-        } else {
-            format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
-        }
-    });
-    Vec::from_iter(spans).join(", ")
+
+    let spans: Vec<_> = periods
+        .chunk_by(|period, next| period.until == next.from && period.open == next.open)
+        .map(|span| {
+            if span[0].open {
+                format!("may be on from {}", ctx.local.when(span[0].from))
+            } else {
+                format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
+            }
+        })
+        .collect();
+    spans.join(", ")
 }
 
 /// What the colours below each bar leave unexplained.
@@ -195,8 +207,10 @@ fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
 fn past_hours(chart: &Chart<'_>, hours: &HostWeek) -> Markup {
     let ctx = chart.ctx;
     let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.past));
+    let periods: Vec<_> = hours.past.iter().collect();
+
     html! {
-        (chart.bars(&label, &Vec::from_iter(&hours.past), &[]))
+        (chart.bars(&label, &periods, &[]))
         @if !hours.causes.is_empty() {
             details.causes id={ "causes-of-" (encoded(hours.host.as_str())) } {
                 summary {
@@ -231,6 +245,7 @@ fn by_kind(causes: &[CauseTotal]) -> Vec<CauseTotal> {
             None => sums.push(cause.clone()),
         }
     }
+
     sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
     sums
 }

@@ -32,14 +32,19 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
             .iter()
             .any(|booked| booked.host == window.host && booked.policy == window.policy)
     };
-    let coming = windows.iter().filter(|window| {
-        window.closes.is_none_or(|closes| closes > status.at) && !is_booking(window)
-    });
-    let mut coming = Vec::from_iter(coming.take(LISTED));
+    let mut coming: Vec<_> = windows
+        .iter()
+        .filter(|window| {
+            window.closes.is_none_or(|closes| closes > status.at) && !is_booking(window)
+        })
+        .take(LISTED)
+        .collect();
     coming.sort_by_key(|window| day_of(ctx, window));
+
     let last_visible_day = coming.get(VISIBLE - 1).map_or(Date::MAX, |window| day_of(ctx, window));
     let (first, later) =
         coming.split_at(coming.partition_point(|window| day_of(ctx, window) <= last_visible_day));
+
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
             h2 id="coming-title" { "Next windows" }
@@ -101,10 +106,11 @@ fn by_day(ctx: &PageContext<'_>, windows: &[&WindowView], backup: Option<Duratio
 }
 
 fn where_to_edit(ctx: &PageContext<'_>, windows: &[&WindowView]) -> Markup {
-    let file_of = |window: &&WindowView| {
-        ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy).map(|file| escaped(file))
-    };
-    let files = BTreeSet::from_iter(windows.iter().filter_map(file_of));
+    let files: BTreeSet<_> = windows
+        .iter()
+        .filter_map(|window| ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy))
+        .map(|file| escaped(file))
+        .collect();
     html! {
         @if !files.is_empty() { p.small { "To change the regular hours, edit " (list(&files)) "." } }
     }
@@ -128,11 +134,13 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
     let host = escaped(window.host.as_str());
     let can_switch =
         ctx.status().hosts.iter().any(|known| known.name == window.host && known.switchable());
+
     // Skip covers a backup's window for as long as past backups took, but at least for the length
     // that is assumed without any: a short backup may be due long after its window has opened.
     let measured_end = window.drawn_until(backup, now);
     let assumed_end = window.drawn_until(None, now);
     let end = measured_end.max(assumed_end);
+
     html! {
         li.skipped[window.paused] {
             p {

@@ -32,10 +32,12 @@ pub(super) fn ends_more_than_was_shown(
     if !others.is_empty() && others != given.others {
         return true;
     }
+
     // A booking replaces only its user's booking for the same time, as a double click does.
     if matches!(action, Action::Book(..)) || !given.from.is_empty() {
         return false;
     }
+
     let Some(shown_names) = &given.ends else { return false };
     let was_shown = |name: &str| shown_names.split_whitespace().any(|known| known == name);
     !ended_instructions(preview).split_whitespace().all(was_shown)
@@ -52,7 +54,9 @@ pub(super) fn reasons_of_others(preview: &PreviewResult) -> String {
 /// The names of the instructions that an action would end, as the hidden field `ends` has them.
 fn ended_instructions(preview: &PreviewResult) -> String {
     match preview {
-        Ok(CommandReply::Preview { ends, .. }) => Vec::from_iter(ends.iter().cloned()).join(" "),
+        Ok(CommandReply::Preview { ends, .. }) => {
+            ends.iter().cloned().collect::<Vec<_>>().join(" ")
+        }
         _ => String::new(),
     }
 }
@@ -74,10 +78,12 @@ pub(super) fn page(
         Some(door) => format!("Start {}", door_page::name_of(ctx, door)),
         None => escaped(&action.title(ctx)),
     };
+
     let is_possible = matches!(preview, Ok(CommandReply::Preview { .. }));
     // If the action has a time, the button stays enabled after a refusal: the user may correct it.
     let has_time = is_booking || !given.from.is_empty() || !given.until.is_empty();
     let later_ends = LaterEnds::of(ctx, action, given);
+
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" {
             a href="/" { "Overview" }
@@ -131,6 +137,7 @@ fn effects_section(
     let is_booking = matches!(action, Action::Book(..));
     // Only a submitted form has the CSRF token; a link to this page has none.
     let was_submitted = !given.form.is_empty();
+
     html! {
         div id="effects" aria-live="polite" {
             @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
@@ -222,22 +229,25 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
             return html! { p.note.bad { "No preview is available for this action." } };
         }
     };
+
     // What is blocked or planned now says nothing about a later time.
     let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
-    let is_relevant = |hold: &&BlockView| match (&hold.host, action.host()) {
-        (None, _) => !hold.code.is_limit(),
+    let is_relevant = |block: &&BlockView| match (&block.host, action.host()) {
+        (None, _) => !block.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // That the host stays on afterwards does not hold up the guest.
         (Some(_), None) if let Action::StopGuest(guest) | Action::ReleaseGuest(guest) = action => {
-            hold.guest == Some(*guest)
+            block.guest == Some(*guest)
         }
         // The service chooses the host of a guest, so what the start adds is shown.
-        (Some(_), None) => !ctx.status().holds.contains(hold),
+        (Some(_), None) => !ctx.status().holds.contains(block),
     };
-    let holds: Vec<&BlockView> = plan.holds.iter().filter(is_relevant).collect();
+    let blocks: Vec<&BlockView> = plan.holds.iter().filter(is_relevant).collect();
+
     // Blocked actions are listed below with their remedies.
     let stays_on = reasons_to_stay_on(preview);
     let not_about_others = sentences.iter().filter(|sentence| !others.contains(sentence));
+
     html! {
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
@@ -248,9 +258,9 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         ul.plain {
             @for sentence in not_about_others { li.move { (ctx.text(sentence)) } }
         }
-        @if is_for_now && !holds.is_empty() {
+        @if is_for_now && !blocks.is_empty() {
             h2 { "Blocked for now" }
-            ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
+            ul.plain { @for block in blocks { (ctx.blocked(block)) } }
         }
         @for effect in effects { (guests(ctx, effect)) }
         // The effects on the guests already say what the next steps would.
@@ -263,7 +273,7 @@ fn has_to_wait(preview: &PreviewResult) -> bool {
     let Ok(CommandReply::Preview { effects, plan, .. }) = preview else { return false };
     effects.iter().any(|effect| {
         let keeps_on =
-            |hold: &BlockView| hold.code.keeps_on() && hold.host.as_ref() == Some(&effect.host);
+            |block: &BlockView| block.code.keeps_on() && block.host.as_ref() == Some(&effect.host);
         !effect.reasons.is_empty() || plan.holds.iter().any(keeps_on)
     })
 }
@@ -299,8 +309,9 @@ fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
 fn next_steps(ctx: &PageContext<'_>, moves: &[MoveView]) -> Markup {
     let planned = ctx.published.plan.moves.iter().map(|step| &step.purpose);
     let begun = ctx.status().operations.iter().map(|operation| &operation.purpose);
-    let known = Vec::from_iter(planned.chain(begun));
-    let added = Vec::from_iter(moves.iter().filter(|step| !known.contains(&&step.purpose)));
+    let known: Vec<_> = planned.chain(begun).collect();
+    let added: Vec<_> = moves.iter().filter(|step| !known.contains(&&step.purpose)).collect();
+
     html! {
         @if !added.is_empty() {
             details.more {

@@ -62,9 +62,10 @@ impl Action {
     /// checked later, by the service.
     pub fn parse(ctx: &PageContext<'_>, verb: &str, target: &str) -> Option<Action> {
         let status = ctx.status();
-        let host = status.hosts.iter().find(|host| host.name.as_str() == target);
-        let host = host.cloned().map(Box::new);
+        let host =
+            status.hosts.iter().find(|host| host.name.as_str() == target).cloned().map(Box::new);
         let vmid = target.parse().ok().map(Vmid);
+
         Some(match verb {
             "release-guest" => Action::ReleaseGuest(vmid?),
             "stop-guest" => Action::StopGuest(vmid?),
@@ -223,6 +224,7 @@ impl ActionForm {
         let from = local_time(ctx, &self.from);
         let until = local_time(ctx, &self.until);
         let hosts = vec![host.clone()];
+
         match wants {
             Wants::On => Command::Up {
                 hosts,
@@ -252,6 +254,7 @@ impl ActionForm {
             time.is_none() && (needs_both || !field.is_empty())
         };
         let now = ctx.status().at;
+
         let (sentence, remedy) = if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
             ("A date is missing or incomplete", "Enter the full date.")
         } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {

@@ -86,6 +86,7 @@ impl FromRequestParts<Web> for ApiCaller {
                 "add one there: `page: { tokens: { phone: { file: phone-token } } }`".to_owned(),
             )));
         };
+
         let Some(given) = auth::bearer(&parts.headers) else {
             return Err(refused((
                 "this request has no API token".to_owned(),
@@ -94,6 +95,7 @@ impl FromRequestParts<Web> for ApiCaller {
                     .to_owned(),
             )));
         };
+
         let Some((name, token)) = api.tokens.find(given) else {
             if let Some(PeerAddress(from)) = parts.extensions.get() {
                 api.tokens.log_wrong(*from);
@@ -104,6 +106,7 @@ impl FromRequestParts<Web> for ApiCaller {
                     .to_owned(),
             )));
         };
+
         Ok(ApiCaller { web: web.clone(), api: api.clone(), name, token })
     }
 }
@@ -134,10 +137,11 @@ impl ApiCaller {
         let control = self.api.control.clone();
         let reply = match what {
             // A search of the journal must not hold up the service's own thread.
-            ClientMessage::Query(query) if query.reads_journal() => {
-                let read = self.web.on_thread(move || Ok(control.query(query))).await;
-                read.unwrap_or_else(ServerMessage::Error)
-            }
+            ClientMessage::Query(query) if query.reads_journal() => self
+                .web
+                .on_thread(move || Ok(control.query(query)))
+                .await
+                .unwrap_or_else(ServerMessage::Error),
             ClientMessage::Command(command) => {
                 self.may_act()?;
                 // Without a confirmation, a release ends only the leases of this token.
@@ -164,6 +168,7 @@ impl ApiCaller {
                 control.answer(what, &self.name, confirmed).await
             }
         };
+
         match reply {
             ServerMessage::Error(trouble) => {
                 Err(ApiError { status: StatusCode::SERVICE_UNAVAILABLE, trouble })
@@ -201,17 +206,21 @@ impl ApiError {
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let envelope = ServerEnvelope { v: VERSION, what: ServerMessage::Error(self.trouble) };
-        let answer = json(self.status, &envelope);
-        if self.status == StatusCode::UNAUTHORIZED { auth::unauthorised(answer) } else { answer }
+        let response = json(self.status, &envelope);
+        if self.status == StatusCode::UNAUTHORIZED {
+            auth::unauthorised(response)
+        } else {
+            response
+        }
     }
 }
 
 /// An answer of one line of JSON.
 pub(super) fn json(status: StatusCode, document: &impl Serialize) -> Response {
     let text = serde_json::to_string(document).expect("our documents are always JSON") + "\n";
-    let mut answer = (status, [(header::CONTENT_TYPE, "application/json")], text).into_response();
+    let mut response = (status, [(header::CONTENT_TYPE, "application/json")], text).into_response();
     if status == StatusCode::SERVICE_UNAVAILABLE {
-        answer.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from_static("5"));
+        response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from_static("5"));
     }
-    answer
+    response
 }

@@ -56,6 +56,7 @@ pub(super) async fn for_host(
     ApiBody(body): ApiBody,
 ) -> Result<Response, ApiError> {
     caller.may_act()?;
+
     let unknown = || {
         let known = COMMANDS.map(|(name, _)| name).join(", ");
         ApiError::new(
@@ -65,14 +66,15 @@ pub(super) async fn for_host(
     };
     let (_, own_options) = COMMANDS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
     let options = Options::read(&uri, &body, &[*own_options, &COMMON[..]].concat())?;
+
     let host = HostName::new(host);
     let command = match name.as_str() {
         "up" => up(&caller, vec![host], None, &options)?,
         "down" => down(&caller, vec![host], &options)?,
         "undo" | "release" if let Some(text) = options.text("from") => {
             let beginnings = caller.api.control.published.borrow().status.booking_beginnings(&host);
-            let from = (caller.api.parsers.booking)(text, &caller.web.local_now(), &beginnings);
-            let from = from.map_err(|why| invalid_value("from", why.trim_start_matches("--")))?;
+            let from = (caller.api.parsers.booking)(text, &caller.web.local_now(), &beginnings)
+                .map_err(|why| invalid_value("from", why.trim_start_matches("--")))?;
             Command::CancelBooking { host, from, key: None }
         }
         "undo" => Command::Undo { host },
@@ -85,6 +87,7 @@ pub(super) async fn for_host(
         "test-wake" => Command::TestWake { host },
         _ => return Err(unknown()),
     };
+
     execute(&caller, command, &options).await
 }
 
@@ -122,6 +125,7 @@ fn down(caller: &ApiCaller, hosts: Vec<HostName>, options: &Options) -> Result<C
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
     let until = options.time("until", parsers, &begins)?;
     let for_seconds = seconds(caller, options)?;
+
     Ok(match from {
         Some(from) => Command::BookOff { hosts, from, until, for_seconds },
         None => Command::Down { hosts, until, for_seconds, leave_others: false },
@@ -136,9 +140,9 @@ fn up(
 ) -> Result<Command, ApiError> {
     let parsers = &caller.api.parsers;
     let now = caller.web.local_now();
-    let from = options.time("from", parsers, &now)?;
-    let from = from.filter(|from| *from > now.timestamp());
+    let from = options.time("from", parsers, &now)?.filter(|from| *from > now.timestamp());
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
+
     Ok(Command::Up {
         hosts,
         guest,
@@ -168,17 +172,20 @@ async fn execute(
             &format!("a request waits {} at most", about(WAITS_AT_MOST)),
         ));
     }
+
     // The slot is taken first, so that a request that cannot wait changes nothing.
     let _slot = if wait.is_some() {
         Some(caller.web.0.api_waiters.try_acquire().map_err(|_| ApiError::too_many_waiting())?)
     } else {
         None
     };
+
     let reply = if is_preview {
         preview(caller, command).await?
     } else {
         submit(caller, command, yes).await?
     };
+
     let (status, commands) = match &reply {
         CommandReply::Accepted { follow, .. } => progress(caller, follow.clone(), wait).await,
         CommandReply::Preview { .. } => (StatusCode::OK, Vec::new()),
@@ -231,6 +238,7 @@ async fn progress(
     };
     // A timeout needs no handling: the tracker then still has a command under way.
     let _late = tokio::time::timeout(wait.unwrap_or(WAITS_AT_MOST), ended).await;
+
     let status = match tracker.unfulfilled() {
         _ if wait.is_none() => StatusCode::OK,
         Some(unfulfilled) if unfulfilled.is_empty() => StatusCode::OK,

@@ -38,6 +38,7 @@ impl Options {
         // `curl -d` calls every body a form, so the content decides.
         let body = body.trim_ascii();
         given.extend(if body.starts_with(b"{") { object(body)? } else { form(body) });
+
         let mut options = BTreeMap::new();
         for (name, value) in given {
             if !known.contains(&name.as_str()) {
@@ -58,6 +59,7 @@ impl Options {
                 )));
             }
         }
+
         Ok(Options(options))
     }
 
@@ -85,8 +87,10 @@ impl Options {
 
     pub(super) fn number(&self, name: &str, most: u32) -> Result<Option<u32>, ApiError> {
         self.parsed(name, |text| {
-            let number = text.parse().ok().filter(|number| (1..=most).contains(number));
-            number.ok_or_else(|| format!("write a whole number from 1 to {most}"))
+            text.parse()
+                .ok()
+                .filter(|number| (1..=most).contains(number))
+                .ok_or_else(|| format!("write a whole number from 1 to {most}"))
         })
     }
 
@@ -122,12 +126,15 @@ fn object(body: &[u8]) -> Result<Vec<(String, String)>, ApiError> {
             "send a JSON object, a form, or no body".to_owned(),
         ))
     })?;
-    let option = |(name, value): (String, Value)| match value {
-        Value::String(text) => Ok((name, text)),
-        Value::Bool(_) | Value::Number(_) => Ok((name, value.to_string())),
-        Value::Null | Value::Array(_) | Value::Object(_) => {
-            Err(invalid_value(&name, "write a text, a number, true or false"))
-        }
-    };
-    fields.into_iter().map(option).collect()
+
+    fields
+        .into_iter()
+        .map(|(name, value)| match value {
+            Value::String(text) => Ok((name, text)),
+            Value::Bool(_) | Value::Number(_) => Ok((name, value.to_string())),
+            Value::Null | Value::Array(_) | Value::Object(_) => {
+                Err(invalid_value(&name, "write a text, a number, true or false"))
+            }
+        })
+        .collect()
 }

@@ -34,8 +34,9 @@ pub(super) async fn host(
 ) -> Result<Response, ApiError> {
     Options::read(&uri, &[], &[])?;
     // This query fails only for a name that is unknown.
-    let why = document(&caller, Query::Why { host: HostName::new(host) }).await;
-    let why = why.map_err(|error| ApiError { status: StatusCode::NOT_FOUND, ..error })?;
+    let why = document(&caller, Query::Why { host: HostName::new(host) })
+        .await
+        .map_err(|error| ApiError { status: StatusCode::NOT_FOUND, ..error })?;
     Ok(json(StatusCode::OK, &why))
 }
 

@@ -24,6 +24,7 @@ pub(super) async fn control(
         let what = caller.ask(sent.what, sent.confirmed).await?;
         return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
     }
+
     let Ok(slot) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
         return Err(ApiError::too_many_waiting());
     };

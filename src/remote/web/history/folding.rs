@@ -21,6 +21,7 @@ pub(super) fn events(entries: &[EntryView]) -> BTreeSet<u64> {
             events.insert(entry.seq);
         }
     }
+
     for command in entries.iter().filter(|entry| EntryKind::COMMANDS.contains(&entry.kind)) {
         for part in parts_of(command, entries) {
             events.remove(&part.seq);
@@ -57,19 +58,23 @@ pub(super) fn visit_of<'e>(lease: &EntryView, entries: &'e [EntryView]) -> Optio
 /// The entries that are folded into the row of a command: the ends of what it replaces, the request
 /// at a door, and the wake and the guest's start or stop if these follow soon and succeed.
 fn parts_of<'e>(command: &EntryView, entries: &'e [EntryView]) -> Vec<&'e EntryView> {
-    let mut parts = Vec::from_iter(entries.iter().filter(|entry| is_ended_by(entry, command)));
+    let mut parts: Vec<_> = entries.iter().filter(|entry| is_ended_by(entry, command)).collect();
     parts.extend(visit_of(command, entries));
 
     let soon = command.at..command.at + CARRIED_OUT_WITHIN;
     let first_after = |earlier: &EntryView, is_wanted: &dyn Fn(&EntryView) -> bool| {
-        let mut later = entries.iter().rev().filter(|entry| entry.seq > earlier.seq);
-        later.find(|entry| soon.contains(&entry.at) && is_wanted(entry))
+        entries
+            .iter()
+            .rev()
+            .filter(|entry| entry.seq > earlier.seq)
+            .find(|entry| soon.contains(&entry.at) && is_wanted(entry))
     };
     if let Some(wake) = first_after(command, &|entry| begins_wake_for(entry, command))
         && !has_failed(wake, entries)
     {
         parts.push(wake);
     }
+
     let outcome = if command.kind == EntryKind::GuestStopRequested {
         EntryKind::GuestLeftAlone
     } else {
@@ -83,6 +88,7 @@ fn parts_of<'e>(command: &EntryView, entries: &'e [EntryView]) -> Vec<&'e EntryV
             entry.kind == outcome && entry.guest == command.guest
         }));
     }
+
     parts
 }
 

@@ -71,6 +71,7 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
         { "code": "not_proven", "host": "host2", "guest": null, "sentence": "", "remedy": "", "until": null }
     ]))
     .unwrap();
+
     let leaving = LeaveCause::BySpot;
     let name = || "host3".into();
     let entries = [
@@ -121,16 +122,18 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
             changes: vec![],
         },
     ];
+
     entries.iter().for_each(|entry| published.tally.record(entry));
     published.tally.record_turn(Duration::from_millis(300));
+
     let calls = [(("GET /cluster/status".to_owned(), "ok"), 12)].into();
     let notices = [(("ntfy", "told"), 2)].into();
     (Arc::new(published), ProcessCounters { calls, notices, dropped_lines: 3 })
 }
 
-fn shown(form: MetricsFormat) -> String {
+fn shown(format: MetricsFormat) -> String {
     let (published, counts) = eventful();
-    exposition(published, counts, form).unwrap()
+    exposition(published, counts, format).unwrap()
 }
 
 fn has(text: &str, line: &str) {
@@ -180,6 +183,7 @@ fn the_metrics_match_the_status() {
     ] {
         has(&text, line);
     }
+
     assert!(!text.contains("spot_host_desired_awake{host=\"new\"}"), "nothing is wanted of it");
     assert!(shown(MetricsFormat::OpenMetrics).ends_with("# EOF\n"));
 }
@@ -209,6 +213,7 @@ fn hostile_names_are_escaped_in_labels() {
     let mut published = blank();
     published.status.hosts = vec![host("a\"} 1\n\\x\u{1b}[2J", "awake", |_| {})];
     let published = Arc::new(published);
+
     let text =
         exposition(published, ProcessCounters::default(), MetricsFormat::Prometheus).unwrap();
     has(&text, "spot_host_proven{host=\"a\\\"} 1\\\\u{a}\\\\x\\\\u{1b}[2J\"} 1");
@@ -231,15 +236,21 @@ fn the_number_of_series_is_limited() {
 }
 
 fn promtool(arguments: &[&str], input: &str) -> String {
-    let mut command = Command::new("promtool");
-    command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().expect("promtool runs");
+    let mut child = Command::new("promtool")
+        .args(arguments)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("promtool runs");
+
     child.stdin.take().expect("piped").write_all(input.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
-    let said = [output.stdout, output.stderr].concat();
-    let said = String::from_utf8_lossy(&said).into_owned();
-    assert!(output.status.success(), "promtool {arguments:?}: {said}\n{input}");
-    said
+
+    let printed = [output.stdout, output.stderr].concat();
+    let printed = String::from_utf8_lossy(&printed).into_owned();
+    assert!(output.status.success(), "promtool {arguments:?}: {printed}\n{input}");
+    printed
 }
 
 #[test]
@@ -276,11 +287,13 @@ fn dashboard_and_alerts_use_only_existing_metrics() {
             known.extend(["_bucket", "_sum", "_count"].map(|end| format!("{name}{end}")));
         }
     }
+
     let _whole: serde_json::Value = serde_json::from_str(DASHBOARD).expect("JSON");
     for (file, text) in [("rules", RULES), ("dashboard", DASHBOARD)] {
-        let word = |c: char| !(c.is_ascii_lowercase() || c == '_');
-        let named = text.split(word).filter(|word| word.starts_with("spot_"));
-        let named: BTreeSet<&str> = named.collect();
+        let named: BTreeSet<&str> = text
+            .split(|c: char| !(c.is_ascii_lowercase() || c == '_'))
+            .filter(|word| word.starts_with("spot_"))
+            .collect();
         assert!(named.len() > 5, "{file}: {named:?}");
         for name in named {
             assert!(known.contains(name), "the {file} ask for {name}, and there is no such figure");

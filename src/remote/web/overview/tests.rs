@@ -58,7 +58,7 @@ fn sent(
     past: ClusterHistory,
     page: impl AsyncFnOnce(Web) -> Response,
 ) -> String {
-    let (_pictures, watched) = watch::channel(Arc::new(published));
+    let (_publications, watched) = watch::channel(Arc::new(published));
     let feed = ServiceFeed {
         mailbox: mpsc::channel(1).0,
         published: watched,
@@ -74,6 +74,7 @@ fn sent(
         zone: TimeZone::get("Europe/Berlin").expect("it is bundled"),
     };
     let web = Web::new(feed, settings);
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(async {
         let body = page(web).await.into_body();
@@ -84,8 +85,11 @@ fn sent(
 
 /// The text of a page without its markup.
 fn read(page: &str) -> String {
-    let parts = page.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text));
-    let text = parts.collect::<Vec<_>>().join(" ");
+    let text = page
+        .split('<')
+        .map(|part| part.split_once('>').map_or(part, |(_, text)| text))
+        .collect::<Vec<_>>()
+        .join(" ");
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -129,6 +133,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "holds": [hold("min_on", Some("host3"), "host3 may sleep, but it came up only just now")] }),
         ),
     ];
+
     status.holds = serde_json::from_value(json!([
         hold("min_on", Some("host3"), "host3 may sleep, but it came up only just now"),
         hold("never_together", None, "host2 and host3 can never rest together"),
@@ -143,9 +148,12 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
                 "bytes_per_second": 118_000_000 }] },
     ]))
     .unwrap();
+
     let votes = &mut status.votes;
-    (votes.expected, votes.present, votes.needed, votes.spare) =
-        (Some(5), Some(4), Some(3), Some(1));
+    votes.expected = Some(5);
+    votes.present = Some(4);
+    votes.needed = Some(3);
+    votes.spare = Some(1);
     status.savings = serde_json::from_value(json!({
         "since": "2026-11-16T10:00:00Z", "currency": "EUR",
         "day": { "asleep_seconds": 36_000, "kwh": 0.5, "money": 0.16 },
@@ -153,6 +161,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         "total": { "asleep_seconds": 360_000, "kwh": 5.0, "money": 1.6 }
     }))
     .unwrap();
+
     let left = |guest, minute: i64| GuestDeparture {
         guest: spot_model::Vmid(guest),
         host: "host3".into(),
@@ -163,6 +172,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         departures: vec![left(205, 1), left(206, 2), left(207, 3)],
         ..ClusterHistory::default()
     };
+
     let text = read(&drawn(published, past));
     says(
         &text,
@@ -191,7 +201,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
 
 #[test]
 fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
-    let told = |change: &dyn Fn(&mut Status)| {
+    let overview = |change: &dyn Fn(&mut Status)| {
         let mut published = blank();
         let until = json!({ "reasons": [{ "code": "window", "sentence": "w",
             "until": "2026-11-23T17:00:00Z" }] });
@@ -203,19 +213,24 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
         change(&mut published.status);
         read(&drawn(published, ClusterHistory::default()))
     };
-    let calm = told(&|_| {});
+
+    let calm = overview(&|_| {});
     says(&calm, &["host1 and host2 are on; host3 is off"]);
-    says(&told(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
-    says(&told(&|status| status.hosts[2].state = "leaving".into()), &["host3 is shutting down"]);
-    says(&told(&|status| status.quorate = None), &["spot gets no data from PVE"]);
+    says(&overview(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
     says(
-        &told(&|status| {
+        &overview(&|status| status.hosts[2].state = "leaving".into()),
+        &["host3 is shutting down"],
+    );
+    says(&overview(&|status| status.quorate = None), &["spot gets no data from PVE"]);
+    says(
+        &overview(&|status| {
             status.quorate = Some(false);
             status.hosts[2].state = "missing".into();
         }),
         &["The cluster has lost its quorum"],
     );
-    let many = told(&|status| {
+
+    let many = overview(&|status| {
         status.hosts = (0..32)
             .map(|n| host(&format!("pve{n}"), if n < 9 { "awake" } else { "resting" }, &json!({})))
             .collect();
@@ -237,16 +252,19 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     ];
     published.status.holds = published.status.hosts[2].holds.clone();
     ProblemList::default().update(&mut published.status, Vec::new(), &[], None);
+
     let page = drawn(published, ClusterHistory::default());
     assert!(page.contains("class=\"headline bad\"") && page.contains("<h1>host3 did not wake<"));
     assert!(page.contains(&format!("<p class=\"cause\">{failed}.")), "{page}");
+
     let (_, from_box) = page.split_once("class=\"headline bad\"").expect("the red box");
     let (red_box, _) = from_box.split_once("</div>").expect("its end");
     assert!(red_box.contains("How to silence this warning"), "{red_box}");
     assert!(!red_box.contains("class=\"next\""), "it has only the problem: {red_box}");
+
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
-    let red = |card: &&str| card.contains(" data-fault");
-    assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
+    let is_red: Vec<_> = cards.iter().map(|card| card.contains(" data-fault")).collect();
+    assert_eq!(is_red, [false, false, true], "{page}");
     says(&read(cards[2]), &["since 09:00 host3 did not wake. Needed for the schedule evenings"]);
 }
 
@@ -265,6 +283,7 @@ fn problems_stand_above_the_hosts_and_only_open_warnings_are_amber() {
             "severity": severity, "since": NOW, "sentence": "a backup failed",
             "remedy": "start it earlier", "fault": false, "accepted": accepted }]))
         .unwrap();
+
         let page = drawn(published, ClusterHistory::default());
         let (above, _) = page.split_once("<article").expect("a host");
         says(
@@ -289,10 +308,12 @@ fn a_host_on_its_way_says_so_and_since_when() {
         command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
     ]))
     .expect("commands");
+
     let mut blocked = published.clone();
     blocked.status.commands.as_mut().expect("commands")[1].hold = Some("guest_stays".into());
     let page = read(&drawn(blocked, ClusterHistory::default()));
     assert!(page.contains("host2 is on") && !page.contains("is turning off"), "{page}");
+
     let page = read(&drawn(published, ClusterHistory::default()));
     says(&page, &["host2 is turning off", "turning off since 09:30", "Guests leave host2"]);
     assert!(!page.contains("lease ended"), "{page}");
@@ -305,17 +326,20 @@ fn a_host_on_its_way_says_so_and_since_when() {
 /// The normal state at night: all hosts except the needed ones are off.
 #[test]
 fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
-    let told = |state: &str| {
+    let overview = |state: &str| {
         let mut published = blank();
         published.status.hosts =
             vec![host("host1", "awake", &json!({})), host("host2", state, &json!({}))];
         let votes = &mut published.status.votes;
-        (votes.expected, votes.present, votes.needed, votes.spare) =
-            (Some(4), Some(3), Some(3), Some(0));
+        votes.expected = Some(4);
+        votes.present = Some(3);
+        votes.needed = Some(3);
+        votes.spare = Some(0);
         read(&drawn(published, ClusterHistory::default()))
     };
-    says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps enough hosts on for quorum"]);
-    says(&told("missing"), &["3 needed · if one more host fails, the cluster loses quorum"]);
+
+    says(&overview("resting"), &["3 of 4 votes, 3 needed · spot keeps enough hosts on for quorum"]);
+    says(&overview("missing"), &["3 needed · if one more host fails, the cluster loses quorum"]);
 }
 
 #[test]
@@ -334,6 +358,7 @@ fn many_hosts_and_guests_are_summarised() {
         })
         .collect();
     status.guests = serde_json::from_value(json!(guests)).unwrap();
+
     let page = drawn(published, ClusterHistory::default());
     assert_eq!(page.matches("<article").count(), 32);
     assert!(page.contains("class=\"hosts many\""), "their cards are small");
@@ -369,6 +394,7 @@ fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     ] });
     let mut published = blank();
     published.status.hosts = vec![host("host3", "awake", &reasons)];
+
     let text = read(&page_of_host3(published, ClusterHistory::default()));
     says(&text, &["schedule day. Until 13:00", "It was requested. Until 18:00"]);
 }
@@ -382,6 +408,7 @@ fn the_page_of_a_host_names_the_time_at_which_it_turns_off_once() {
         { "code": "window", "sentence": "schedule evenings", "until": "2026-11-23T21:00:00Z" },
     ] });
     published.status.hosts = vec![host("host3", "awake", &reasons)];
+
     let text = read(&page_of_host3(published, ClusterHistory::default()));
     says(&text, &["Turns off at 22:00"]);
     assert!(!text.contains("Until 22:00"), "{text}");
@@ -393,6 +420,7 @@ fn the_time_before_the_first_look_is_not_drawn_as_off() {
     published.status.hosts = vec![host("host3", "awake", &json!({ "tier": "low" }))];
     // At 06:00 of the first of seven days.
     published.status.savings.since = Some(at("2026-11-23T05:00:00Z"));
+
     let page = page_of_host3(published, ClusterHistory::default());
     assert!(page.contains("<g class=\"unknown\"><rect width=\"3.571%\""), "{page}");
 }
@@ -411,11 +439,16 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
     };
     let on = Entry::OnFor { host: "host3".into(), cause, watts: None };
     let past = ClusterHistory::of(at("2026-11-16T10:00:00Z"), [(at("2026-11-23T08:00:00Z"), &on)]);
+
     let page = page_of_host3(published, past);
     let (_, charts) = page.split_once("id=\"timeline\"").expect("its hours");
-    let lists = charts.split("<details").skip(1).filter_map(|rest| rest.split("</details>").next());
+    let lists: String = charts
+        .split("<details")
+        .skip(1)
+        .filter_map(|rest| rest.split("</details>").next())
+        .collect();
     says(
-        &read(&String::from_iter(lists)),
+        &read(&lists),
         &[
             "Today 09:00 – 11:00: it was requested by anna.",
             "Tue 18:00 – 22:00: schedule evenings.",
@@ -437,6 +470,7 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     let mut published = blank();
     published.policy = Some(Arc::new(must_read(policy)));
     published.status.hosts = vec![host("host2", "awake", &json!({}))];
+
     let page = |published: &Published| read(&drawn(published.clone(), ClusterHistory::default()));
     says(&page(&published), &["Next: host2 off at 18:00"]);
 
@@ -444,6 +478,7 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     at_night.status.at = at("2026-11-23T02:00:00Z");
     at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
     says(&page(&at_night), &["Next: host2 on at 08:00", "Next on at 08:00 (schedule day)."]);
+
     at_night.status.hosts[0].state = StateCode::Lost;
     assert!(!page(&at_night).contains("on at 08:00"), "{}", page(&at_night));
 
@@ -460,6 +495,7 @@ fn the_overview_shows_a_backup_that_a_paused_host_will_miss() {
     let more = json!({ "desired": null, "holds": [warning] });
     published.status.hosts = vec![host("host3", "resting", &more)];
     published.status.holds = vec![serde_json::from_value(warning).expect("a block")];
+
     let text = read(&drawn(published, ClusterHistory::default()));
     assert_eq!(text.matches("backup job nightly needs this host").count(), 1, "{text}");
 }
@@ -471,6 +507,7 @@ fn a_guest_of_a_starting_host_is_stopped_and_says_why_it_has_no_name() {
     let guests = json!([{ "vmid": 301, "kind": "vm", "name": null, "host": "host3",
         "status": "unknown", "put_away": null }]);
     published.stopped = serde_json::from_value(guests).expect("guests");
+
     let text = read(&drawn(published, ClusterHistory::default()));
     says(&text, &["vm 301 stopped on host3", "PVE reports it only while the host is on."]);
 }
