@@ -42,10 +42,11 @@ fn typed(home: &Home, lines: &[&str]) -> (i32, String, String) {
 fn typed_with(home: &Home, options: &[&str], lines: &[&str]) -> (i32, String, String) {
     let terminal = nix::pty::openpty(None, None).expect("a terminal");
     let mut keyboard = fs::File::from(terminal.master);
-    // Ctrl-D ends a question too many.
+    // Ctrl-D ends the input, in case the program asks one question too many.
     write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
-    let mut command = home.command(&["advise"]);
-    exit_and_output(&command.args(options).stdin(terminal.slave).output().expect("it runs"))
+    exit_and_output(
+        &home.command(&["advise"]).args(options).stdin(terminal.slave).output().expect("it runs"),
+    )
 }
 
 fn advise(home: &Home, args: &[&str]) -> Value {
@@ -81,6 +82,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     let advice = advise(&home, &[]);
     assert_eq!(advice["gaps"], json!([]));
     assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
+
     let offered = |vmid: u32| {
         let groups = advice["guests"].as_array().expect("a list");
         let group =
@@ -96,6 +98,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     assert_eq!(offered(101), json!(["replicate", "restart", "stop", "move-once", "keep"]));
     assert_eq!(offered(102), json!(["stop", "keep"]));
     assert_eq!(offered(103), json!(["move", "replicate", "stop", "move-once", "keep"]));
+
     assert_eq!(hours_off(&advice), 0.0);
     assert!(!advice["policy"]["text"].as_str().expect("text").contains("vmid"), "{advice:#}");
     assert!(!advice["next_steps"].to_string().contains("mode: act"), "there is nothing to arm");
@@ -120,8 +123,10 @@ policies:
   - { name: by-day, hosts: [host2], run: [{ from: '0 8 * * *', for: 14h }], except: [12-24] }
 ";
     home.write("policies/own.yaml", old);
+
     let (code, _, err) = home.spot(&["advise", "--write", "policies/second.yaml"]);
     assert!(code == 2 && err.contains("would be in the same directory as"), "{err}");
+
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
@@ -142,12 +147,14 @@ policies:
     }
     assert!(!new.contains("proven") && !new.contains("by-day"), "{new}");
     assert_eq!(home.spot(&["check"]).0, 0);
+
     let steps = advice["next_steps"].to_string();
     for command in
         ["pct migrate 101 host1 --restart", "pvesr create-local-job 103-0 host1", "test-wake host2"]
     {
         assert!(steps.contains(command), "{command}: {steps}");
     }
+
     // Five windows of eight and a half hours, with a boot and two moves each.
     let off = hours_off(&advice);
     let savings = &advice["savings"];
@@ -157,6 +164,7 @@ policies:
     assert_eq!(savings["week"]["missed"], json!([]));
     assert!(!advice["assumed"].to_string().contains("kWh"), "{advice:#}");
     assert!(home.read("spot.yaml").ends_with("\nprice: 0.40 EUR\n"));
+
     let again = advise(&home, &["--price", "0,355"]);
     assert!(again["next_steps"].to_string().contains("--price '0.355 EUR'"), "{again:#}");
 }
@@ -171,9 +179,10 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
 policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10h }, { from: 'Fri 08:00', for: 4h }] }]
 ";
     home.write("early.yaml", early);
+
     let (code, out, err) = home.spot(&["advise", "--policy", "early.yaml", "--log-level=debug"]);
     assert_eq!(code, 0, "{err}");
-    let missed = Vec::from_iter(out.lines().filter(|line| line.contains("desktop (103): ")));
+    let missed: Vec<_> = out.lines().filter(|line| line.contains("desktop (103): ")).collect();
     assert!(matches!(missed[..], [line] if line.contains("Fri 05 Jun 12:0")), "{out}");
     assert!(out.contains("host2 draws 80 W") && !out.contains("THE POLICY"), "{out}");
 
@@ -194,6 +203,7 @@ hosts:
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
 ";
     home.write("policies/own.yaml", policy);
+
     let advice = advise(&home, &["--price", "32 ct"]);
     assert!(advice["guests"].to_string().contains("host2 is often on anyway"), "{advice:#}");
     assert!(advice["next_steps"].to_string().contains("--price '0.32'"), "{advice:#}");
@@ -222,6 +232,7 @@ guests: [{ match: { name: dns }, otherwise: shutdown }]
 policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
 ";
     home.write("policies/own.yaml", old);
+
     let advice = advise(&home, &["--choose", "stop"]);
     let text = advice["policy"]["text"].as_str().expect("text");
     assert!(text.contains("name: by-day") && !text.contains("vmid"), "{text}");
@@ -239,11 +250,13 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).expect("text")
     };
+
     let new = said(&[]);
     for part in ["only 1 at a time", "transcoder (302) was used", "for_backups", "This saves about"]
     {
         assert!(new.contains(part), "{part}: {new}");
     }
+
     let old = said(&["--world", old.to_str().expect("text")]);
     assert!(old.contains("steps of three hours") && old.contains("host2-in-use"), "{old}");
 }
@@ -254,6 +267,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     let home = Home::without_policy(&without_gpu(), SPEED);
     let (code, out, err) = typed(&home, &[""]);
     assert_eq!(code, 0, "{out}{err}");
+
     let screen = out.split("\nThe policy is written").next().expect("a screen");
     assert!(screen.lines().count() <= 24, "{screen}");
     let lines = [
@@ -262,6 +276,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
         "Shuts down with host2, once it is idle.",
     ];
     assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
+
     let first = home.read("policies/home.yaml");
     for part in ["prefer: [host1]", "in_use: { cpu: ", "tag: spot-stop", "tag: spot-move"] {
         assert!(first.contains(part), "{part}: {first}");
@@ -273,6 +288,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
     assert!(lines.iter().all(|line| out.contains(line)), "{out}");
     assert!(out.contains("On daily from 07:00 to 01:00."), "{out}");
+
     let second = home.read("policies/home.yaml");
     let rules = |text: &str| {
         text.split(['\n'])
@@ -295,6 +311,7 @@ fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen
     let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
     let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", "n", ""]);
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
+
     let (before, after) = out.rsplit_once("WHAT HAS CHANGED").expect(&out);
     assert!(before.contains("no host can sleep") && before.contains("Keeps host2 on."), "{out}");
     assert_eq!(after.matches("Shuts down with host2").count(), 1, "{out}");
@@ -320,9 +337,11 @@ hosts: { host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { any: true }, otherwise: shutdown }]
 ",
     );
+
     let unasked = advise(&home, &[]);
     let (dns, sentence) = fate(&unasked, 101);
     assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
+
     let proposed = advise(&home, &["--yes", "--choose", "stop"]);
     assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
     assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=shutdown"));
@@ -339,6 +358,7 @@ fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
   - { schedule: '*-*-* 03:00', storage: local-zfs, vmid: '103' }
   - { schedule: monthly, vmid: '103' }";
     let home = Home::without_policy(&format!("{world}{jobs}"), SPEED);
+
     let advice = advise(&home, &[]);
     assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let block = advice["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
@@ -356,6 +376,7 @@ fn a_policy_that_would_mean_something_else_as_one_file_is_not_saved() {
 hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00', to: '06:00' }] } }
 ",
     );
+
     let (code, _, err) = home.spot(&["advise", "--write", "merged.yaml"]);
     assert!(code == 2 && err.contains("would change their meaning"), "{err}");
     assert!(!home.path("merged.yaml").exists());
@@ -369,6 +390,7 @@ fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
   - { vmid: 112, kind: ct, name: film, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
 tokens:";
     let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
+
     let options = ["--yes", "--choose", "truenas=stop", "--needed-by", "truenas=film"];
     let summary = advise(&home, &options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
@@ -398,19 +420,23 @@ tokens:";
         &without_gpu().replace("\ntokens:", guests).replace("zfspool }]", tank),
         SPEED,
     );
+
     let advice = advise(
         &home,
         &["--yes", "--choose", "truenas,frigate=stop", "--needed-by", "truenas=112", "--write"],
     );
+
     let policy = home.read("policies/home.yaml").split_whitespace().collect::<Vec<_>>().join(" ");
     for part in ["serves: tank", "in_use: ignore", "traffic: 20 kB/s }", "needs: [110]"] {
         assert!(policy.contains(part), "{part}: {policy}");
     }
+
     let steps = advice["next_steps"].to_string();
     let grant = "cp /usr/share/doc/spot/examples/raw-frames.conf";
     for command in ["pvesm set tank --nodes host2", "qm set 110 --startup order=1", grant] {
         assert!(steps.contains(command), "{command}: {steps}");
     }
+
     let door = "navidrome: { guest: 112, address: 192.168.1.60, ports: [4533] }";
     assert!(home.read("spot.yaml").contains(door), "{advice:#}");
     assert!(
@@ -433,6 +459,7 @@ fn a_history_too_short_to_show_habits_gets_a_door() {
     config: { net0: 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:12,ip=192.168.1.60/24' }
     habits: [{ from: '19:00', for: 3h }]
 tokens:";
+
     for (version, has_door) in [("9.2.11", false), ("8.4.21", true)] {
         let home = Home::without_policy(
             &without_gpu().replace("\ntokens:", player).replace("9.2.11", version),
@@ -452,6 +479,7 @@ fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
         &without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", films),
         SPEED,
     );
+
     let advice = advise(&home, &["--yes"]);
     let host = &advice["hosts"][0];
     assert!(host["week"].to_string().contains("#+"), "no evening ran late: {host:#}");
@@ -468,12 +496,15 @@ fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once(
         .replace("00:02' }", "00:02', wakeonlan: '', bridges: [iot] }")
         .replace("gib: 2 }]", "gib: 2 }], config: { net1: 'name=eth1,bridge=iot' }");
     let home = Home::without_policy(&world, SPEED);
+
     let advice = advise(&home, &["--yes"]);
     assert_eq!((fate(&advice, 101).0, &advice["gaps"]), ("keeps_host_on", &json!([])));
     assert!(advice["policy"]["text"].to_string().contains("a8:a1:59:00:00:02"), "{advice:#}");
+
     let requests = home.read("requests.jsonl");
     let reads = |host: &str| requests.matches(&format!("/nodes/{host}/report")).count();
     assert_eq!([reads("host1"), reads("host2")], [1, 1]);
+
     let (code, _, err) = home.spot(&["advise", "--choose", "dns=move-once"]);
     assert!(code == 2 && err.contains("choose one of shutdown, keep"), "{err}");
 
@@ -484,6 +515,7 @@ hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { any: true }, restart: true, local_disks: move }]
 ",
     );
+
     let judged = advise(&home, &["--policy", "policies/moves.yaml"]);
     let block = judged["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
     assert!(hours_off(&judged) == 0.0 && block.contains("bridge iot"), "{judged:#}");
@@ -498,6 +530,7 @@ fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
     let first = home.read("policies/home.yaml");
     assert!(first.contains("watts: 40    # This is assumed."), "{first}");
     assert_eq!(first.matches("watts").count(), 1, "{first}");
+
     assert!(is_assumed(advise(&home, &["--write"])));
     assert_eq!(home.read("policies/home.yaml"), first);
 
@@ -521,6 +554,7 @@ hosts:
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
 ",
     );
+
     let text = advise(&home, &[])["policy"]["text"].to_string();
     assert_eq!(text.matches("watts").count(), 1, "{text}");
 }
@@ -539,10 +573,12 @@ fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
     habits: [{ from: '18:00', for: 3h, cpu: 2%, network: 40 kB/s }]
 tokens:";
     let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
+
     let advice = advise(&home, &["--yes", "--write"]);
     let first = home.read("policies/home.yaml");
     let policy: Value = serde_yaml::from_str(&first).expect("YAML");
     let rules = policy["guests"].as_array().expect("a list");
+
     for (vmid, in_use) in
         [(111, json!("ignore")), (112, json!({ "cpu": "5%", "traffic": "20 kB/s" }))]
     {
@@ -552,8 +588,10 @@ tokens:";
             "{first}"
         );
     }
+
     let missed = advice["savings"]["week"]["missed"].to_string();
     assert!(first.contains("run:") && !missed.contains("112"), "{advice:#}");
+
     advise(&home, &["--yes", "--write"]);
     assert_eq!(home.read("policies/home.yaml"), first, "a second run changes nothing");
 }
@@ -565,6 +603,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
     let games = "  - { vmid: 104, kind: vm, name: games, host: host3, disks: [{ storage: local-zfs }], habits: [{ from: '19:00', for: 3h }] }\ntokens:";
     let world = without_gpu().replace("votes: 2, ", "").replace("storages:", third);
     let home = Home::without_policy(&world.replace("tokens:", games), SPEED);
+
     for (choice, voters) in [("games=stop", 2), ("games=keep", 0)] {
         let advice = advise(&home, &["--choose", "dns,desktop=stop", "--choose", choice]);
         let hours = advice["summary"]["hosts"].to_string();
@@ -588,6 +627,7 @@ fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
 fn the_address_and_the_ports_of_a_door_are_asked_for() {
     let home = Home::without_policy(&without_gpu(), SPEED);
     let lines = ["3", "shutdown", "y", "desktop", "192.168.1.60", "rdp", "3389,3389/udp", ""];
+
     let (code, out, err) = typed(&home, &lines);
     assert_eq!(code, 0, "{out}{err}");
     assert!(err.contains("is not an IPv4 address") && err.contains("names no ports"), "{err}");

@@ -13,16 +13,19 @@ use serde_json::{Value, json};
 use spot_testkit::running::Running;
 
 fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
-    let mut hosts = status["hosts"].as_array().expect("hosts").iter();
-    hosts.find(|host| host["name"] == name).expect(name)
+    status["hosts"].as_array().expect("hosts").iter().find(|host| host["name"] == name).expect(name)
 }
 
 /// Who holds the leases of a host.
 fn holders(api: &Client, name: &str) -> Vec<String> {
     let status = api.get("/api/v1/status", READER).json();
-    let leases = host(&status, name)["leases"].as_array().expect("leases").iter();
-    let leases = leases.filter(|lease| lease["wants"] == "awake");
-    leases.map(|lease| lease["by"].as_str().expect("a name").to_owned()).collect()
+    host(&status, name)["leases"]
+        .as_array()
+        .expect("leases")
+        .iter()
+        .filter(|lease| lease["wants"] == "awake")
+        .map(|lease| lease["by"].as_str().expect("a name").to_owned())
+        .collect()
 }
 
 /// The paths that the sources below `folder` give to the router.
@@ -48,13 +51,18 @@ fn every_route_is_described_and_answers_as_described() {
     for route in routes.iter().filter(|route| !route.contains("{*")) {
         assert!(paths.contains_key(&route.replace("{command}", "up")), "{route} is not described");
     }
+
     let values = [("{host}", "host2"), ("{name}", "host2"), ("{guest}", "games"), ("{id}", "1")];
     for (path, item) in paths.iter().filter(|(path, _)| *path != "/events") {
-        let filled = values.iter().fold(path.clone(), |path, (name, to)| path.replace(name, to));
-        let filled = filled.replace("{want}", "up").replace("{key}", "unknown");
+        let filled = values
+            .iter()
+            .fold(path.clone(), |path, (name, to)| path.replace(name, to))
+            .replace("{want}", "up")
+            .replace("{key}", "unknown");
         for method in ["get", "post"].into_iter().filter(|method| item.get(method).is_some()) {
             let is_command = item[method]["tags"][0] == "commands" && !path.ends_with("control");
             let path = if is_command { format!("{filled}?preview") } else { filled.clone() };
+
             // `send` compares each answer with the description.
             api.send(method, &path, "", "");
             let answer = api.send(method, &path, ANNA, "");
@@ -65,6 +73,7 @@ fn every_route_is_described_and_answers_as_described() {
             }
         }
     }
+
     assert_eq!(api.commands(), 0, "previews change nothing");
     // The page is private; monitors have its password or a token.
     for path in ["/metrics", "/ok", "/ok/host3", "/summary"] {
@@ -81,6 +90,7 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
     let up = "/api/v1/hosts/host3/up";
     let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
     let large = "x".repeat(64 * 1024 + 1);
+
     for (path, token, body, status, why) in [
         (up, "", "", 401, "has no API token"),
         (up, "0123456789abcdef", "", 401, "not listed in spot.yaml"),
@@ -106,10 +116,12 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
         assert_eq!(answer.status, status, "{path} {body}: {}", answer.body);
         assert!(answer.body.contains(why), "{path} {body}: {}", answer.body);
     }
+
     for (method, path, status) in [("get", up, 405), ("post", "/api/v1/hosts/host3/fence", 404)] {
         let answer = api.send_undescribed(method, path, ANNA, "");
         assert!(answer.status == status && answer.json()["error"].is_object(), "{}", answer.body);
     }
+
     for _ in 0..10 {
         assert_eq!(api.get("/api/v1/status", "an-old-token-of-a-script").status, 401);
     }
@@ -124,10 +136,12 @@ fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
         request.as_object_mut().expect("an object").extend(what.as_object().expect("one").clone());
         api.send("post", "/api/v1/control", token, &request.to_string())
     };
+
     for time in ["9999-12-30T00:00:00Z", "9999-12-30T22:00:00Z", "-009999-01-02T02:00:00Z"] {
         let agenda =
             control(READER, json!({ "look": { "at": "agenda", "days": 7, "from": time } }));
         assert!(agenda.status == 400 && agenda.body.contains("1970 to 8999"), "{}", agenda.body);
+
         let history = json!({ "look": { "at": "history", "since": time, "limit": u32::MAX } });
         assert_eq!(control(READER, history).status, 200);
         for want in ["up", "down"] {
@@ -135,8 +149,10 @@ fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
             assert_eq!(control(ANNA, ask).json()["answered"]["said"], "refused", "{want} {time}");
         }
     }
+
     let last = json!({ "at": "agenda", "days": u32::MAX, "from": "8999-12-31T00:00:00Z" });
     assert_eq!(control(READER, json!({ "look": last })).json()["seen"]["days"], 400);
+
     for options in ["from=9999-12-30T21:59:00Z&until=18:00", "from=9999-12-30T21:59:00Z&for=1h"] {
         let answer = api.send("post", "/api/v1/hosts/host3/up", ANNA, options);
         assert!([400, 409].contains(&answer.status), "{options}: {}", answer.body);
@@ -148,6 +164,7 @@ fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
 fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     let api = Client::start();
     let post = |path: &str, token, body| api.send("post", &format!("/api/v1/{path}"), token, body);
+
     let woken = post("hosts/host3/up?wait=2m", CI, r#"{"for":"4h","because":"builds"}"#);
     assert_eq!((woken.status, &woken.json()["commands"][0]["state"]), (200, &json!("done")));
     assert_eq!(host(&api.get("/api/v1/status", CI).json(), "host3")["state"], "awake");
@@ -176,6 +193,7 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     assert_eq!(holders(&api, "host3"), [""; 0]);
     let booked = &api.get("/api/v1/status", CI).json()["booked"][0];
     assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
+
     // The page warns of the sentences in `others`.
     let shown = post("hosts/host3/release?preview", ANNA, "").json();
     assert!(
@@ -187,6 +205,7 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     let (code, said) = api.laptop(READER, &["why", "games"]);
     assert!(code == 0 && said.contains("games is stopped on host2"), "{said}");
     assert!(said.contains("up --guest 203"), "{said}");
+
     let started = post("guests/games/up?wait=2m", ANNA, "");
     assert_eq!(started.status, 200, "{}", started.body);
     assert_eq!(started.json()["commands"][0]["guest"], 203);
@@ -198,11 +217,13 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     let post = |path: &str, token| api.send("post", &format!("/api/v1/{path}"), token, "");
     let bookings = || api.get("/api/v1/status", READER).json()["bookings"].clone();
     let holiday = "hosts/host3/down?from=2026-12-24&until=2027-01-04";
+
     assert_eq!(post(&format!("{holiday}&preview"), ANNA).json()["said"], "shown");
     assert_eq!(post("hosts/host3/down?from=2026-01-01&for=1h", ANNA).status, 400);
     assert_eq!(post("hosts/host3/down?from=2026-12-24&until=2026-12-20", ANNA).status, 400);
     assert_eq!(post("hosts/host3/down?from=2026-12-24", ANNA).status, 409);
     assert!(bookings().is_null());
+
     for _ in 0..2 {
         assert_eq!(post(holiday, ANNA).status, 200);
     }
@@ -211,6 +232,7 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     assert_eq!(bookings()[0]["until"], "2027-01-03T23:00:00Z");
     assert_eq!(post("hosts/host3/undo?from=2026-12-24", ANNA).status, 200);
     assert!(bookings().is_null());
+
     assert_eq!(post("hosts/host3/down?from=2026-12-24+9am&for=1h", ANNA).status, 200);
     assert_eq!(post("hosts/host3/undo?from=2026-12-24", ANNA).status, 200, "its day is enough");
     assert!(bookings().is_null());
@@ -237,6 +259,7 @@ fn a_token_releases_only_what_it_began() {
     let testing = || shown()["proving"] == true;
     let cases: [(&str, &dyn Fn() -> bool); 3] =
         [("down", &paused), ("drain", &drained), ("test-wake", &testing)];
+
     for (command, stands) in cases {
         post(command, ANNA);
         post("release", CI);
@@ -245,6 +268,7 @@ fn a_token_releases_only_what_it_began() {
         post("release", ANNA);
         assert!(!stands(), "{command}");
     }
+
     post("drain", ANNA);
     post("up", CI);
     post("release", CI);
@@ -263,6 +287,7 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     );
     assert!(!said.contains("unencrypted"), "loopback needs no warning: {said}");
     assert_eq!(holders(&api, "host3"), ["anna"]);
+
     for arguments in [
         &["down", "host1"][..],
         &["undo", "host2"],
@@ -272,8 +297,10 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     ] {
         assert_eq!(api.laptop(ANNA, arguments), api.at_socket(arguments), "{arguments:?}");
     }
+
     let (code, said) = api.laptop(READER, &["history", "--json"]);
     assert!(code == 0 && said.contains("anna"), "{said}");
+
     for (token, arguments, why) in [
         (READER, &["down", "host3"][..], "may only read"),
         ("0123456789abcdef", &["status"], "not listed in spot.yaml"),
@@ -282,6 +309,7 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
         let (code, said) = api.laptop(token, arguments);
         assert!(code == 2 && said.contains(why), "{arguments:?}: {said}");
     }
+
     let (code, said) = api.laptop(ANNA, &["up", "--guest", "games"]);
     assert!(code == 0 && said.matches("runs on host2").count() == 1, "{said}");
 }
@@ -292,6 +320,7 @@ fn a_program_runs_on_the_machine_of_a_caller_who_may_act() {
     let (code, said) = api.laptop(CI, &["up", "host3", "--", "sh", "-c", "ls; exit 3"]);
     assert!(code == 3 && said.starts_with("home.yaml\n"), "{code}: {said}");
     assert_eq!(holders(&api, "host3"), [""; 0]);
+
     let (code, said) = api.laptop(READER, &["up", "host3", "--", "ls"]);
     assert!(code == 2 && !said.contains("home.yaml"), "{code}: {said}");
 }
@@ -299,10 +328,15 @@ fn a_program_runs_on_the_machine_of_a_caller_who_may_act() {
 #[test]
 fn thirty_jobs_from_one_machine_leave_no_lease_behind() {
     let api = Client::start();
-    let start = |_| Running::start(api.remote(CI).args(["up", "host3", "--", "true"]));
-    for job in Vec::from_iter((0..30).map(start)) {
+
+    // All jobs start before the first one is waited for.
+    let jobs: Vec<_> = (0..30)
+        .map(|_| Running::start(api.remote(CI).args(["up", "host3", "--", "true"])))
+        .collect();
+    for job in jobs {
         let (code, said) = job.ends();
         assert_eq!(code, 0, "{said}");
     }
+
     assert_eq!(holders(&api, "host3"), [""; 0]);
 }

@@ -83,12 +83,12 @@ struct Browser {
 
 /// A WebDriver command specific to Chromium: window size, colours, log.
 #[derive(Debug)]
-struct Own {
+struct ChromiumCommand {
     path: &'static str,
     body: Value,
 }
 
-impl WebDriverCompatibleCommand for Own {
+impl WebDriverCompatibleCommand for ChromiumCommand {
     fn endpoint(&self, base: &Url, session: Option<&str>) -> Result<Url, ParseError> {
         base.join(&format!("session/{}/{}", session.unwrap_or_default(), self.path))
     }
@@ -104,6 +104,7 @@ impl Browser {
         let mut driver = Running::start(Command::new("chromedriver").arg("--port=0"));
         let line = driver.says("started successfully on port");
         let port = line.rsplit(' ').next().unwrap_or_default().trim_end_matches('.').to_owned();
+
         let user = format!("--user-data-dir={}", profile.path().display());
         let arguments = [
             "--headless",
@@ -126,6 +127,7 @@ impl Browser {
             "goog:loggingPrefs": { "browser": "ALL" },
         }))
         .expect("a mapping");
+
         let client = ClientBuilder::new(HttpConnector::new())
             .capabilities(capabilities)
             .connect(&format!("http://127.0.0.1:{port}"))
@@ -156,6 +158,7 @@ impl Browser {
              look();",
             STRETCH.as_millis()
         );
+
         let mut last = None;
         for _ in 0..LIMIT.as_millis() / STRETCH.as_millis() {
             let seen = self.client.execute_async(&script, Vec::new()).await;
@@ -164,6 +167,7 @@ impl Browser {
             }
             last = Some(seen);
         }
+
         let text = self.script("return document.body.innerText").await;
         panic!("never true: {expression} ({last:?})\n{}", text.as_str().unwrap_or_default());
     }
@@ -171,13 +175,14 @@ impl Browser {
     /// Reloads the page until it contains the text. At this speed a request's five seconds are a
     /// quarter of a real one, so a single load may show a cluster that has not answered.
     async fn loads(&self, text: &str) {
-        let said = format!("return document.body.innerText.includes('{text}')");
+        let has_text = format!("return document.body.innerText.includes('{text}')");
         for _ in 0..100 {
-            if self.script(&said).await == json!(true) {
+            if self.script(&has_text).await == json!(true) {
                 return;
             }
             self.client.refresh().await.expect("the page is there");
         }
+
         let shown = self.script("return document.body.innerText").await;
         panic!("never said {text}: {}", shown.as_str().unwrap_or_default());
     }
@@ -209,8 +214,10 @@ impl Browser {
 
     async fn chromium(&self, command: &str, params: Value) -> Value {
         let body = json!({ "cmd": command, "params": params });
-        let own = Own { path: "goog/cdp/execute", body };
-        self.client.issue_cmd(own).await.expect(command)
+        self.client
+            .issue_cmd(ChromiumCommand { path: "goog/cdp/execute", body })
+            .await
+            .expect(command)
     }
 
     /// Takes a screenshot of the whole page.
@@ -224,17 +231,21 @@ impl Browser {
     async fn cropped_picture(&self, clip: Value, place: &Path) {
         let params = json!({ "format": "png", "captureBeyondViewport": true, "clip": clip });
         let shot = self.chromium("Page.captureScreenshot", params).await;
+
         let file = fs::File::create(place).expect("a place for it");
-        let mut decoder = Command::new("base64");
-        let decoder = decoder.arg("--decode").stdin(Stdio::piped()).stdout(file).spawn();
-        let mut decoder = decoder.expect("coreutils have it");
+        let mut decoder = Command::new("base64")
+            .arg("--decode")
+            .stdin(Stdio::piped())
+            .stdout(file)
+            .spawn()
+            .expect("coreutils have it");
         let text = shot["data"].as_str().expect("a picture");
         decoder.stdin.take().expect("piped").write_all(text.as_bytes()).expect("taken");
         assert!(decoder.wait().expect("it ends").success());
     }
 
-    async fn dressed(&self, width: u32, dress: &str) {
-        let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": dress }] });
+    async fn emulate(&self, width: u32, scheme: &str) {
+        let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.chromium("Emulation.setEmulatedMedia", media).await;
         let size = json!({ "width": width, "height": 900, "deviceScaleFactor": 1,
             "mobile": width < 600 });
@@ -243,8 +254,11 @@ impl Browser {
 
     /// The browser's error messages since the last call.
     async fn complaints(&self) -> Vec<String> {
-        let log = self.client.issue_cmd(Own { path: "se/log", body: json!({ "type": "browser" }) });
-        let log = log.await.expect("the browser's log");
+        let log = self
+            .client
+            .issue_cmd(ChromiumCommand { path: "se/log", body: json!({ "type": "browser" }) })
+            .await
+            .expect("the browser's log");
         let lines = log.as_array().cloned().unwrap_or_default();
         lines.iter().map(|line| line["message"].as_str().unwrap_or_default().to_owned()).collect()
     }
@@ -262,9 +276,11 @@ fn play(story: impl AsyncFnOnce(&mut Home, &Browser)) {
 fn browsed(story: impl AsyncFnOnce(&Browser)) {
     static ALONE: Mutex<()> = Mutex::new(());
     let _alone = ALONE.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let browser = runtime.block_on(Browser::new());
+
     // Chromium outlives its driver, so it is closed after a failure too.
     let outcome = catch_unwind(AssertUnwindSafe(|| runtime.block_on(story(&browser))));
     let closed = runtime.block_on(browser.client.clone().close());
@@ -346,6 +362,7 @@ fn a_live_update_keeps_the_focus_on_the_heading_of_a_folded_section() {
         browser.goto(&home.url("/")).await;
         let heading = "document.querySelector('[data-live] details[id] > summary')";
         browser.until(&format!("{heading} !== null")).await;
+
         // From now on every live part seems to have changed in each turn.
         let script = format!(
             "const realFetch = window.fetch;
@@ -358,6 +375,7 @@ fn a_live_update_keeps_the_focus_on_the_heading_of_a_folded_section() {
              return window.heading.parentElement.id;"
         );
         let section = browser.script(&script).await;
+
         browser.until("!window.heading.isConnected").await;
         let focused = "const focused = document.activeElement;
                        return [focused.localName, focused.parentElement.id]";
@@ -374,6 +392,7 @@ fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
         home.serve("2026-11-23T07:30:00Z");
         browser.log_in(home).await;
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
+
         // Logs out like another tab of the same browser, without touching this page.
         browser
             .script(
@@ -381,6 +400,7 @@ fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
                  fetch('/logout', { method: 'POST', body: new URLSearchParams({ form }) });",
             )
             .await;
+
         // The page reloads meanwhile, which would cancel a script that waits in it.
         let login = Locator::Css("main.alone form[action='/login']");
         browser.client.wait().at_most(LIMIT).for_element(login).await.expect("the login");
@@ -406,9 +426,11 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
             browser.click("button.primary").await;
             browser.until("location.pathname === '/host/host2'").await;
         };
+
         browser.goto(&home.url("/")).await;
         says("a.switch", "Turn off").await;
         says("a.keep", "Keep on").await;
+
         browser.goto(&home.url("/ask/up/host2?hours=8&because=films")).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
@@ -420,14 +442,17 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
                 .all(|words| before.to_string().contains(words)),
             "{before}"
         );
+
         press("a.switch", "/ask/down/host2").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna asked to turn it off").await;
         says(".state", "on").await;
         says("a.switch", "Undo").await;
+
         press("a.switch", "/ask/undo/host2").await;
         says("a.switch", "Turn off").await;
         assert_eq!(browser.script(&reasons).await, before);
+
         let ends = "#actions a[href='/ask/release/host2']";
         browser.click(ends).await;
         browser.until("location.pathname === '/ask/release/host2'").await;
@@ -435,18 +460,22 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
+
         browser.goto(&home.url("/ask/down/host2")).await;
         let old_turn_off = browser.script(FORM_FIELDS).await;
+
         // A tab that was left open with one of these forms ends no newer lease.
         browser.goto(&home.url("/ask/up/host2?hours=2&because=games")).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
+
         let again = format!(
             "fetch('/ask/release/host2', {{ method: 'POST', body: new URLSearchParams({old_form}) }})\
              .then(answer => window.answered = answer.ok)"
         );
         browser.script(&again).await;
         browser.until("window.answered").await;
+
         let again = format!(
             "fetch('/ask/down/host2', {{ method: 'POST', body: new URLSearchParams({old_turn_off}) }})\
              .then(answer => answer.text()).then(page => window.askedAgain = page)"
@@ -469,16 +498,19 @@ fn a_lease_is_begun_for_later_and_ended() {
             document.getElementById('from').value =
                 new Date(now + 30 * 3600 * 1000).toISOString().slice(0, 16);";
         browser.script(later).await;
+
         // Another duration keeps what was typed.
         browser.click(".lengths a[href^='?hours=4']").await;
         browser.until("location.search.includes('hours=4')").await;
         browser.until("document.getElementById('from').value !== ''").await;
         browser.script(&later.replace("30 *", "31 *")).await;
+
         // The first press only shows what happens at that time.
         browser.click("button.primary").await;
         browser.until("document.body.innerText.includes('This books host3 to be on from')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
+
         let ends = "a[href^='/ask/cancel/host3']";
         browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
         browser.click(ends).await;
@@ -495,6 +527,7 @@ fn a_guest_is_started_by_its_name_given_back_and_stopped() {
     play(async |home, browser| {
         browser.log_in(home).await;
         browser.until("document.getElementById('guests').innerText.includes('nas')").await;
+
         let field = browser.client.find(Locator::Id("guest")).await.expect("a field");
         field.send_keys(&format!("games{}", Key::Enter)).await.expect("typed");
         browser.until("location.pathname === '/ask/guest/games'").await;
@@ -502,17 +535,20 @@ fn a_guest_is_started_by_its_name_given_back_and_stopped() {
         browser.click("button.primary").await;
         browser.until("/games[^,]*running on host2, requested/.test(document.getElementById('guests').innerText)").await;
         browser.until("document.querySelector('a[href^=\"/ask/stop-guest\"]')").await;
+
         browser.click("#guest-203 summary").await;
         browser.click("a[href='/ask/release-guest/203']").await;
         browser.until("document.body.innerText.includes('no longer keeps host2 on')").await;
         browser.click("button.primary").await;
         browser.until("!document.getElementById('guests').innerText.includes('request')").await;
+
         let stops = "return document.querySelectorAll('a[href^=\"/ask/stop-guest\"]').length";
         assert_eq!(browser.script(stops).await, json!(1), "the router and the NAS have no Stop");
         browser.click("a[href='/ask/stop-guest/203']").await;
         browser.until("document.body.innerText.includes('will be shut down')").await;
         browser.click("button.primary").await;
         browser.until("document.querySelector('#guest-203 [data-run=stopped]')").await;
+
         browser.goto(&home.url("/history")).await;
         let rows = "return [...document.querySelectorAll('#entries [data-kind]')]
             .filter((row) => row.innerText.includes('games')).map((row) => row.dataset.kind)";
@@ -527,7 +563,7 @@ fn a_guest_is_started_by_its_name_given_back_and_stopped() {
 fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
     play(async |home, browser| {
         browser.log_in(home).await;
-        browser.dressed(PHONE, "light").await;
+        browser.emulate(PHONE, "light").await;
         let skipped = async |count: usize| {
             let shown = "document.getElementById('coming').querySelectorAll('.skipped').length";
             browser.until(&format!("{shown} === {count}")).await;
@@ -542,6 +578,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
                 .script(&format!("{set} = '{time}'; field.dispatchEvent(new Event('input'))"))
                 .await;
         };
+
         browser.goto(&home.url("/week")).await;
         browser.until("document.getElementById('coming').innerText.includes('home.yaml')").await;
         browser.click("#coming a.button").await;
@@ -576,9 +613,11 @@ fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
         let home = served(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
         browser.log_in(&home).await;
         browser.until("document.body.innerText.includes('2 of 3 votes')").await;
+
         browser.goto(&home.url("/ask/down/host2?hours=4")).await;
         browser.loads("Turn off when possible").await;
         browser.until("document.getElementById('stays-on').innerText.includes('quorum')").await;
+
         browser.script("document.getElementById('until').value = '2026-12-07'").await;
         // The first press only shows what happens until then.
         browser.click("button.primary").await;
@@ -597,16 +636,19 @@ fn another_hour_is_confirmed_with_its_end() {
     let policy = POLICY.replace("policies:", early).replace("wake:", "enforce: true, wake:");
     // Otherwise its guest would keep host2 on, and no hour would be offered.
     let policy = policy.replace("pinned: true", "pinned: true, otherwise: shutdown");
+
     browsed(async |browser| {
         let home = served(WORLD, &policy);
         browser.log_in(&home).await;
-        browser.dressed(PHONE, "light").await;
+        browser.emulate(PHONE, "light").await;
         browser.until("document.querySelector('form.hour')").await;
+
         let height = browser.script("return document.querySelector('.top').offsetHeight").await;
         assert!(
             height.as_u64().is_some_and(|pixels| pixels < 60),
             "the header has one line: {height}"
         );
+
         // A live update may replace the form between finding and clicking it.
         browser.script("document.querySelector('form.hour button').click()").await;
         let said = "document.querySelector('[role=status]').innerText";
@@ -624,11 +666,13 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
     let world = WORLD.replace("votes: 3", "votes: 5").replace("guests:", more);
     let more = "  host4: { tier: high, mac: 'a8:a1:59:00:00:04' }
   host5: { tier: high, mac: 'a8:a1:59:00:00:55', boot_within: 1m }\nguests:";
+
     browsed(async |browser| {
         let home = served(&world, &POLICY.replace("guests:", more));
         browser.log_in(&home).await;
-        browser.dressed(PHONE, "light").await;
+        browser.emulate(PHONE, "light").await;
         browser.until("document.querySelectorAll('[data-state=resting].host').length === 3").await;
+
         browser.goto(&home.url("/ask/up/host5")).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host5'").await;
@@ -636,30 +680,35 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
         browser
             .until("document.querySelector('.headline.bad h1').innerText.includes('host5')")
             .await;
+
         let red =
             "return [...document.querySelectorAll('[data-fault]')].map((it) => it.dataset.host)";
         assert_eq!(browser.script(red).await, json!(["host5"]));
         browser
             .until("document.querySelector('.accept > code').textContent.includes('of: host5')")
             .await;
+
         let lowest = "return document.querySelector('.hosts').getBoundingClientRect().bottom";
         let lowest = browser.script(lowest).await.as_f64().expect("a number");
         assert!(lowest <= PHONE_SHOWS, "the cards end at {lowest} px");
-        for dress in ["light", "dark"] {
-            browser.dressed(PHONE, dress).await;
+
+        for scheme in ["light", "dark"] {
+            browser.emulate(PHONE, scheme).await;
             for path in ["/", "/host/host5"] {
                 browser.goto(&home.url(path)).await;
-                assert_eq!(browser.script(CONTRAST).await, json!([]), "{path}, {dress}");
+                assert_eq!(browser.script(CONTRAST).await, json!([]), "{path}, {scheme}");
             }
         }
+
         browser.goto(&home.url("/")).await;
-        browser.dressed(PHONE, "light").await;
+        browser.emulate(PHONE, "light").await;
         browser.click("a.shortcut").await;
         let start = "document.querySelector('#guests a.button').getBoundingClientRect()";
         browser.until(&format!("{start}.height >= 44 && {start}.bottom <= innerHeight")).await;
         browser.until(&format!("{start}.right <= {PHONE}")).await;
         browser.click("#guests a.button").await;
         browser.until("location.pathname === '/ask/guest/203'").await;
+
         let manifest = browser.chromium("Page.getAppManifest", json!({})).await;
         assert!(manifest["data"].as_str().is_some_and(|text| text.contains("standalone")));
         assert_eq!(manifest["errors"], json!([]), "it can be put on the home screen");
@@ -721,19 +770,22 @@ return found;
 fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
     play(async |home, browser| {
         browser.log_in(home).await;
+
         // The most important parts are on a phone's first screen, and large enough for a thumb.
-        browser.dressed(PHONE, "light").await;
+        browser.emulate(PHONE, "light").await;
         browser.goto(&home.url("/")).await;
         let place = "const { bottom, height } =
             document.querySelector('article.host a.switch').getBoundingClientRect();
             return [bottom <= 844, height >= 44]";
         assert_eq!(browser.script(place).await, json!([true, true]));
-        for (width, dress) in [(PHONE, "light"), (PHONE, "dark"), (1400, "light"), (1400, "dark")] {
-            browser.dressed(width, dress).await;
+
+        for (width, scheme) in [(PHONE, "light"), (PHONE, "dark"), (1400, "light"), (1400, "dark")]
+        {
+            browser.emulate(width, scheme).await;
             for path in
                 ["/", "/host/host2", "/week", "/history", "/ask/up/host3", "/ask/down/host2"]
             {
-                let place = format!("{path} at {width} px, {dress}");
+                let place = format!("{path} at {width} px, {scheme}");
                 browser.goto(&home.url(path)).await;
                 let wide = browser
                     .script("return document.documentElement.scrollWidth - innerWidth")
@@ -744,6 +796,7 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
             }
         }
         assert_eq!(browser.complaints().await, Vec::<String>::new(), "the browser's own log");
+
         let asked =
             "return performance.getEntriesByType('resource').map((resource) => new URL(resource.name).host)
             .filter((host) => host !== location.host)";
@@ -781,14 +834,18 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 fn a_demo_can_be_watched_live_and_accepts_commands() {
     browsed(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut demo = spot();
-        demo.current_dir(folder.path());
-        demo.env("TMPDIR", folder.path()).args(["demo", "--page", "127.0.0.1:0"]);
-        let mut demo = Running::start(&mut demo);
+        let mut demo =
+            Running::start(spot().current_dir(folder.path()).env("TMPDIR", folder.path()).args([
+                "demo",
+                "--page",
+                "127.0.0.1:0",
+            ]));
         let line = demo.says(" is at http:");
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
+
         browser.goto(url).await;
         browser.script("window.sameAsBefore = true").await;
+
         // host3 comes up on request, a guest migrates to it, and the page shows the progress.
         let host3 = host("host3");
         browser
@@ -806,11 +863,15 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         );
 
         let password = line.split('`').nth(1).expect("the password is printed");
-        let mut week = spot();
-        week.current_dir(folder.path());
-        week.env("SPOT_URL", url).env("SPOT_API_TOKEN", password).args(["history", "--week"]);
-        let week = week.output().expect("it runs");
+        let week = spot()
+            .current_dir(folder.path())
+            .env("SPOT_URL", url)
+            .env("SPOT_API_TOKEN", password)
+            .args(["history", "--week"])
+            .output()
+            .expect("it runs");
         assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
+
         browser.goto(&format!("{url}login")).await;
         let field = browser.client.find(Locator::Id("name")).await.expect("a name");
         field.send_keys("anna").await.expect("typed");
@@ -818,10 +879,12 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         field.send_keys(password).await.expect("typed");
         browser.click("button.primary").await;
         browser.until("document.querySelector('form[action=\"/logout\"]')").await;
+
         if let Some(place) = std::env::var_os("SPOT_PICTURES") {
             demo.says(PAST_WEEK_IS_COMPLETE);
             pictures(browser, url, Path::new(&place)).await;
         }
+
         browser.goto(&format!("{url}ask/freeze/host1")).await;
         browser.click("button.primary").await;
         browser.until("document.querySelector('a.switch').innerText.startsWith('Unfreeze')").await;
@@ -843,16 +906,21 @@ const PAST_WEEK_IS_COMPLETE: &str = "The past week and its savings are now compl
 fn the_past_week_of_the_three_tiers_is_drawn() {
     browsed(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut demo = spot();
-        demo.current_dir(spot_testkit::root().join("policies")).env("TMPDIR", folder.path());
-        demo.args(["demo", "--policies", "three-tiers", "--world", "worlds/three-tiers.yaml"]);
-        let mut demo = Running::start(demo.args(["--page", "127.0.0.1:0"]));
+        let mut demo = Running::start(
+            spot()
+                .current_dir(spot_testkit::root().join("policies"))
+                .env("TMPDIR", folder.path())
+                .args(["demo", "--policies", "three-tiers", "--world", "worlds/three-tiers.yaml"])
+                .args(["--page", "127.0.0.1:0"]),
+        );
         let line = demo.says(" is at http:");
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
         demo.says(PAST_WEEK_IS_COMPLETE);
-        browser.dressed(1100, "light").await;
+
+        browser.emulate(1100, "light").await;
         browser.goto(&format!("{url}week")).await;
         browser.until("/\\b168\\sh/.test(document.getElementById('past').innerText)").await;
+
         if let Some(place) = std::env::var_os("SPOT_PICTURES") {
             let clip = "const { x, y, width, height } =
                 document.getElementById('past').getBoundingClientRect();
@@ -875,10 +943,11 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.click("button.primary").await;
         browser.until("location.pathname === '/week'").await;
     }
-    browser.dressed(1280, "light").await;
+
+    browser.emulate(1280, "light").await;
     browser.picture(&place.join("week.png")).await;
-    for (width, dress, name) in [(1280, "light", "page.png"), (PHONE, "dark", "phone.png")] {
-        browser.dressed(width, dress).await;
+    for (width, scheme, name) in [(1280, "light", "page.png"), (PHONE, "dark", "phone.png")] {
+        browser.emulate(width, scheme).await;
         browser.goto(url).await;
         browser.picture(&place.join(name)).await;
     }
@@ -892,18 +961,26 @@ fn without_scripts_a_host_can_be_woken() {
         let scripts = json!({ "value": true });
         browser.chromium("Emulation.setScriptExecutionDisabled", scripts).await;
         let find = async |selector: &str| {
-            let wait = browser.client.wait().at_most(LIMIT);
-            wait.for_element(Locator::Css(selector)).await.expect(selector)
+            browser
+                .client
+                .wait()
+                .at_most(LIMIT)
+                .for_element(Locator::Css(selector))
+                .await
+                .expect(selector)
         };
+
         browser.goto(&home.url("/login")).await;
         find("#name").await.send_keys("anna").await.expect("typed");
         find("#password").await.send_keys(PASSWORD).await.expect("typed");
         find("button.primary").await.click().await.expect("sent");
+
         find("article.host a[href='/ask/up/host3']").await.click().await.expect("followed");
         find("a[href='?hours=2']").await.click().await.expect("followed");
         find("a[href='?hours=2'][aria-current]").await;
         find("button.primary").await.click().await.expect("sent");
         find("#actions a[href='/ask/release/host3']").await;
+
         // Without scripts, the page must be loaded again each time.
         for _ in 0..200 {
             browser.goto(&home.url("/host/host3")).await;

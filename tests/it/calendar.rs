@@ -75,6 +75,7 @@ fn by_the_minute(zone: &TimeZone, minute_of_day: i64) -> Vec<i64> {
         let at = Timestamp::from_second((start + minute) * 60).expect("within range");
         start + minute + i64::from(zone.to_offset(at).seconds()).div_euclid(60)
     };
+
     let mut found = Vec::new();
     let mut highest = shown(0);
     for minute in 1..THREE_YEARS {
@@ -122,20 +123,23 @@ fn every_day_opens_once_in_every_zone() {
     let all = std::env::var_os("SPOT_ALL_ZONES").is_some();
     let names: Vec<String> =
         if all { zone_names() } else { ZONES.iter().map(|name| (*name).to_owned()).collect() };
-    // Most clocks change between midnight and four, so at least half of the random times lie there.
-    let given = std::env::var_os("SPOT_SEED");
-    let given = given.map(|seed| seed.to_string_lossy().parse().expect("a number"));
-    let seed = given.unwrap_or_else(|| fastrand::u64(..));
-    let mut draw = fastrand::Rng::with_seed(seed);
+
+    let seed = std::env::var_os("SPOT_SEED")
+        .map(|seed| seed.to_string_lossy().parse().expect("a number"))
+        .unwrap_or_else(|| fastrand::u64(..));
+    let mut rng = fastrand::Rng::with_seed(seed);
+
     for name in names {
         let zone = zone(&name).unwrap_or_else(|| panic!("{name} is a zone"));
-        let night = (0..if all { 8 } else { 1 }).map(|_| draw.i64(0..240)).collect::<Vec<_>>();
-        let day = (0..if all { 4 } else { 1 }).map(|_| draw.i64(0..DAY)).collect::<Vec<_>>();
+        // Most clocks change between midnight and four, so at least half of the times lie there.
+        let night = (0..if all { 8 } else { 1 }).map(|_| rng.i64(0..240)).collect::<Vec<_>>();
+        let day = (0..if all { 4 } else { 1 }).map(|_| rng.i64(0..DAY)).collect::<Vec<_>>();
         for minute in night.into_iter().chain(day) {
             let (hour, past) = (minute / 60, minute % 60);
-            let window = Window::parse(&format!("{past} {hour} * * *"), "1m", &name);
-            let window = window.expect("a daily window");
+            let window = Window::parse(&format!("{past} {hour} * * *"), "1m", &name)
+                .expect("a daily window");
             let case = format!("{name} at {hour:02}:{past:02}, seed {seed}");
+
             let ours = walked(&window);
             let theirs = by_the_minute(&zone, minute);
             assert_eq!(ours, theirs, "{case}");
@@ -158,6 +162,7 @@ fn no_day_is_lost(zone: &TimeZone, opens: &[i64], minute_of_day: i64, case: &str
         .map(|minute| zone.to_datetime(begin() + SignedDuration::from_mins(*minute)))
         .map(|at| at.date())
         .collect();
+
     let mut date = zone.to_datetime(begin()).date().tomorrow().expect("a date");
     let last = zone.to_datetime(begin() + SignedDuration::from_mins(THREE_YEARS)).date();
     while date < last {

@@ -43,7 +43,7 @@ struct Heard {
 impl Hooks for Heard {
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -52,16 +52,22 @@ impl Hooks for Heard {
         lasts
     }
 
-    fn before_turn(&self, stage: &Simulation, _asks: &[Submission]) {
-        self.now.set(stage.clock.now().monotonic);
+    fn before_turn(&self, simulation: &Simulation, _submissions: &[Submission]) {
+        self.now.set(simulation.clock.now().monotonic);
     }
 
     fn before_call(&self, call: &Call) {
         self.reads.borrow_mut().push((self.now.get(), call.path.clone()));
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, said: &CommandReply) {
-        self.replies.borrow_mut().push(said.clone());
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        _command: &Command,
+        reply: &CommandReply,
+    ) {
+        self.replies.borrow_mut().push(reply.clone());
     }
 }
 
@@ -79,6 +85,7 @@ fn played_story(text: String, previews: bool) -> Rc<Heard> {
     let file = PolicyFile { name: "home.yaml".into(), text };
     let reading = Story::read(&file, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
+
     for (_, event) in &mut home.events {
         if let ScenarioEvent::Command { ask, .. } = event
             && previews
@@ -86,6 +93,7 @@ fn played_story(text: String, previews: bool) -> Rc<Heard> {
             *ask = Command::Preview { of: Box::new(ask.clone()) };
         }
     }
+
     let heard = Rc::new(Heard::default());
     block_on_local(play(home, &heard));
     heard
@@ -101,6 +109,7 @@ fn a_preview_knows_a_guest_that_was_started_seconds_ago() {
     else {
         panic!("{replies:?}")
     };
+
     // The command line and the page ask again while a guest's configuration is being read.
     assert!(first[0].unknown() || first[0].interrupts(), "{first:?}");
     assert!(effects[0].interrupts(), "{effects:?}");
@@ -116,8 +125,9 @@ fn down_and_its_preview_name_the_backup_that_will_fail() {
         else {
             panic!("{replies:?}")
         };
-        let told = sentences.iter().filter(|sentence| sentence.contains("backup job nightly"));
-        assert_eq!(told.count(), named, "{sentences:?}");
+        let mentions =
+            sentences.iter().filter(|sentence| sentence.contains("backup job nightly")).count();
+        assert_eq!(mentions, named, "{sentences:?}");
     }
 }
 
@@ -153,8 +163,12 @@ fn a_command_and_a_new_policy_read_rights_and_backup_jobs_again() {
 #[test]
 fn a_new_backup_job_is_noticed_within_three_minutes_while_its_server_is_off() {
     let reads = played("", false).reads.take();
-    let jobs = reads.iter().filter(|(_, path)| path == "/cluster/backup");
-    let times: Vec<u64> = jobs.map(|(at, _)| at.as_secs()).chain([600]).collect();
+    let times: Vec<u64> = reads
+        .iter()
+        .filter(|(_, path)| path == "/cluster/backup")
+        .map(|(at, _)| at.as_secs())
+        .chain([600])
+        .collect();
     assert!(times.len() > 3 && times.windows(2).all(|two| two[1] - two[0] <= 180), "{times:?}");
 }
 
@@ -166,6 +180,7 @@ fn the_host_that_a_drain_asks_to_wake_first_keeps_the_quorum() {
         format!("{:?}", replies.last().expect("a reply"))
     };
     let drain = "{ at: 'Mon 09:08', drain: host2 }";
+
     let alone = drained(drain);
     assert!(alone.contains("quorum") && alone.contains("host3"), "{alone}");
     let helped = drained(&format!("{{ at: 'Mon 09:01', up: host3 }}, {drain}"));

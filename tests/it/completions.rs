@@ -24,6 +24,7 @@ fn installed(shell: &str, file: &str) -> Home {
     let config = home.path("spot.yaml");
     let wrapper = format!("#!/bin/sh\nexec {PROGRAM} --config {} \"$@\"\n", config.display());
     home.write_with_mode("bin/spot", &wrapper, 0o755);
+
     let (code, script, err) = home.spot(&["completions", shell]);
     assert_eq!(code, 0, "{err}");
     home.write(file, &script);
@@ -65,18 +66,22 @@ fn bash_completes_host_names() {
         );
         shell(&home, "bash", &["--norc", "--noprofile", "-c", &script])
     };
+
     for words in HOSTS_BELONG {
         let offered = complete(words);
         for host in ["host1", "host2", "host3"] {
             assert!(offered.lines().any(|line| line == host), "{words:?}: {offered}");
         }
     }
+
     for words in [&["plan", ""][..], &["check", ""]] {
         let offered = complete(words);
         assert!(!offered.contains("host1"), "{words:?}: {offered}");
     }
+
     let commands = complete(&[""]);
     assert!(commands.contains("freeze") && !commands.contains("host-names"), "{commands}");
+
     // Without any file there are no completions and no errors.
     fs::remove_file(home.path("spot.yaml")).expect("removed");
     let offered = complete(&["up", "hos"]);
@@ -95,6 +100,7 @@ fn fish_completes_host_names() {
             assert!(offered.lines().any(|line| line.starts_with(host)), "{line}: {offered}");
         }
     }
+
     let script = "source ./spot.fish; complete -C 'spot plan '";
     let offered = shell(&home, "fish", &["--no-config", "-c", script]);
     assert!(!offered.contains("host1"), "{offered}");
@@ -116,6 +122,7 @@ fn zsh_completes_host_names() {
         zpty -r -m prompt line '*host[23]*host[23]*' && print -r -- "$line"
         zpty -d prompt
     "#;
+
     for line in ["up ", "status ", "why ", "history --host ", "quorum --off "] {
         let script = script.replace("LINE", line);
         let offered = shell(&home, "timeout", &["30", "zsh", "-f", "-c", &script]);

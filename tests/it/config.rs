@@ -89,6 +89,7 @@ fn no_key_of_the_table_is_ignored() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut trial = Trial { folder, reached: BTreeSet::new(), failures: Vec::new() };
     assert_eq!(trial.said("", "mode", json!("act")), "");
+
     trial.section(&FILE, &parsed(EVERY_MAPPING), "");
     assert_eq!(trial.failures, [""; 0], "see src/app/config/keys.rs");
     let all: BTreeSet<&str> = FILE.all().iter().map(|section| section.title).collect();
@@ -104,6 +105,7 @@ fn the_schema_accepts_valid_files_and_finds_mistakes() {
             validator.iter_errors(&file).map(|fault| fault.to_string()).collect();
         assert_eq!(faults, [""; 0]);
     }
+
     for (right, wrong) in [
         ("here:", "mode: armed\nhere:"),
         ("pins:", "pinz:"),
@@ -132,6 +134,7 @@ fn addresses_are_taken_in_capitals_and_without_brackets() {
     ] {
         assert_eq!(read(old, new).expect(new).machines, read(old, plain).expect(plain).machines);
     }
+
     let why = read("tcp: \"127.0.0.1:2049\"", "ping: 127.0.0.1").expect_err("there is no ping");
     assert!(why.contains("does not ping") && why.contains("`tcp: ADDRESS:PORT`"), "{why}");
 }
@@ -149,6 +152,7 @@ fn a_price_may_be_a_number_or_a_signal_alone() {
         let price = config.price.expect("a price");
         Ok::<_, String>((price.per_kwh_millionths, price.currency, config.price_signal))
     };
+
     assert_eq!(price("0.32"), Ok((320_000, String::new(), None)));
     assert_eq!(price("0,32 €"), Ok((320_000, "€".into(), None)));
     assert_eq!(price("tariff EUR"), Ok((0, "EUR".into(), Some("tariff".into()))));
@@ -162,16 +166,17 @@ fn spot_check_judges_the_file_without_its_secrets() {
     let write =
         |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
     let check = |args: &[&str]| {
-        let mut command = spot();
-        let output = command.current_dir(folder.path()).arg("check").args(args).output();
-        let output = output.expect("it runs");
+        let output =
+            spot().current_dir(folder.path()).arg("check").args(args).output().expect("it runs");
         let said = String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8");
         (output.status.code().expect("a code"), said)
     };
+
     fs::create_dir(folder.path().join("policies")).expect("made");
     write("policies/spot.yaml", "hosts: { host1: { tier: low } }\n");
     write("spot.yaml", EVERY_MAPPING);
     write("other.yaml", EVERY_MAPPING);
+
     for (name, says) in [
         ("spot.yaml", "its secrets were not read"),
         ("other.yaml", "its secrets were not read"),
@@ -191,6 +196,7 @@ fn spot_check_judges_the_file_without_its_secrets() {
         );
         assert!(said.contains("spot.yaml:7:1") && !said.contains(&SECRET[..8]), "{said}");
     }
+
     let report: Value =
         serde_json::from_str(&check(&["spot.yaml", "--format=json"]).1).expect("JSON");
     let faults = report["faults"].as_array().expect("faults");
@@ -205,9 +211,14 @@ fn a_unit_that_got_no_credentials_is_told_why() {
     fs::write(folder.path().join("spot.yaml"), text).expect("written");
     // Not even root can look into this.
     fs::write(folder.path().join("credentials"), "").expect("written");
-    let mut command = spot();
-    command.current_dir(folder.path()).args(["--config", "spot.yaml", "run"]);
-    let output = command.env("INVOCATION_ID", "1").env_remove("CREDENTIALS_DIRECTORY").output();
-    let said = String::from_utf8(output.expect("it runs").stderr).expect("UTF-8");
+
+    let output = spot()
+        .current_dir(folder.path())
+        .args(["--config", "spot.yaml", "run"])
+        .env("INVOCATION_ID", "1")
+        .env_remove("CREDENTIALS_DIRECTORY")
+        .output()
+        .expect("it runs");
+    let said = String::from_utf8(output.stderr).expect("UTF-8");
     assert!(said.contains("linuxcontainers.org") && said.contains("zzzz-credentials"), "{said}");
 }

@@ -51,10 +51,10 @@ fn notified(socket: &UnixDatagram, wanted: &str) -> String {
     let mut bytes = [0; 4_096];
     // A turn sends two or three messages, and this takes a few turns.
     for _ in 0..200 {
-        let many = socket
+        let length = socket
             .recv(&mut bytes)
             .unwrap_or_else(|why| panic!("systemd never heard `{wanted}` ({why}), but {seen:?}"));
-        let text = String::from_utf8_lossy(&bytes[..many]).trim().to_owned();
+        let text = String::from_utf8_lossy(&bytes[..length]).trim().to_owned();
         if text.starts_with(wanted) {
             return text;
         }
@@ -69,6 +69,7 @@ fn systemd_gets_ready_watchdog_and_stopping_notifications() {
     let place = home.path("notify");
     let socket = UnixDatagram::bind(&place).expect("a socket");
     socket.set_read_timeout(Some(LIMIT)).expect("set");
+
     let mut service = Running::start(home.command(&["run"]).env("NOTIFY_SOCKET", &place));
     notified(&socket, "READY=1");
     notified(&socket, "WATCHDOG=1");
@@ -108,11 +109,17 @@ fn a_log_that_nobody_reads_stops_neither_the_service_nor_its_commands() {
     let (reader, mut writer) = std::io::pipe().expect("a pipe");
     fill(&mut writer);
     let log = writer.try_clone().expect("another end");
-    let mut service = home.command(&["run"]);
-    service.env("NOTIFY_SOCKET", &place).stdout(Stdio::null()).stderr(log);
-    let child = service.spawn().expect("it starts");
+
+    let child = home
+        .command(&["run"])
+        .env("NOTIFY_SOCKET", &place)
+        .stdout(Stdio::null())
+        .stderr(log)
+        .spawn()
+        .expect("it starts");
     let mut service = Running { child, lines: channel().1, seen: Vec::new() };
     notified(&socket, "WATCHDOG=1");
+
     // At each SIGHUP the service reports 200 errors in its spot.yaml.
     home.write("good.yaml", &home.config);
     let wrong: String = (0..300).map(|n| format!("wrong{n}: 1\n")).collect();
@@ -126,8 +133,10 @@ fn a_log_that_nobody_reads_stops_neither_the_service_nor_its_commands() {
         let (code, said) = run(home.program(PROGRAM).args(["--config", "good.yaml", "status"]));
         assert_eq!(code, 0, "{said}");
     }
+
     let mut lines = BufReader::new(reader).lines().map_while(Result::ok);
     assert!(lines.any(|line| line.contains("lines are missing here")), "it says what is missing");
+
     fill(&mut writer);
     service.signal("TERM");
     notified(&socket, "STOPPING=1");
@@ -142,9 +151,13 @@ fn the_unit_reads_the_token_from_the_credentials_folder() {
     home.configure(|config| config.replace("env: SPOT_TOKEN", "credential: pve-token"));
     let handed = home.path("handed");
     let unit = fs::read_to_string(deploy("spot.service")).expect("there");
-    let folder = unit.lines().find_map(|line| line.strip_prefix("LoadCredential="));
-    let folder = folder.and_then(|folder| folder.split(':').next()).expect("a folder");
+    let folder = unit
+        .lines()
+        .find_map(|line| line.strip_prefix("LoadCredential="))
+        .and_then(|folder| folder.split(':').next())
+        .expect("a folder");
     home.write_with_mode(&format!("handed/{folder}_pve-token"), SECRET, 0o400);
+
     let mut service = Running::start(
         home.command(&["run"]).env_remove("SPOT_TOKEN").env("CREDENTIALS_DIRECTORY", &handed),
     );
@@ -171,10 +184,10 @@ fn misses_one_ping(every: &str, next: usize) {
 
     // The first call gets no answer, and the turns continue.
     let (mut silent, _) = listener.accept().expect("it calls");
-    let mut asked = [0; 1_024];
-    let many = silent.read(&mut asked).expect("it asks");
-    let asked = String::from_utf8_lossy(&asked[..many]).into_owned();
-    assert!(asked.starts_with("GET /ping/secret-name HTTP/1.1"), "{asked}");
+    let mut request = [0; 1_024];
+    let length = silent.read(&mut request).expect("it asks");
+    let request = String::from_utf8_lossy(&request[..length]).into_owned();
+    assert!(request.starts_with("GET /ping/secret-name HTTP/1.1"), "{request}");
     service.says("host1 is ready");
     service.says("the URL of the dead man's switch cannot be reached");
 
@@ -192,14 +205,18 @@ fn misses_one_ping(every: &str, next: usize) {
 fn the_template_unit_is_the_unit_with_paths_of_its_own() {
     let settings = |file: &str| -> Vec<String> {
         let unit = fs::read_to_string(deploy(file)).expect("there");
-        let set = |line: &&str| !line.starts_with('#') && !line.starts_with("Description=");
-        unit.lines().filter(set).map(str::to_owned).collect()
+        unit.lines()
+            .filter(|line| !line.starts_with('#') && !line.starts_with("Description="))
+            .map(str::to_owned)
+            .collect()
     };
+
     let template = settings("spot@.service");
     let own = ["ExecStart=", "LoadCredential=", "StateDirectory=", "RuntimeDirectory="];
     for line in template.iter().filter(|line| own.iter().any(|key| line.starts_with(key))) {
         assert!(line.contains("%i"), "two instances would share this: {line}");
     }
+
     let plain = |line: &String| {
         line.replace(" --config /etc/spot/%i/spot.yaml", "").replace("/%i", "").replace("-%i", "")
     };
@@ -213,16 +230,18 @@ fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
     for line in ["Type=notify", "WatchdogSec=", "LoadCredential=credentials:", "User=spot"] {
         assert!(unit.contains(line), "{line}");
     }
+
     let rights = unit.lines().filter_map(|line| line.strip_prefix("CapabilityBoundingSet="));
     assert!(rights.clone().all(|right| right == "CAP_NET_BIND_SERVICE"), "{unit}");
     assert_eq!(rights.count(), 1, "without it every right would be there");
-    let judged = Command::new("systemd-analyze")
+
+    let output = Command::new("systemd-analyze")
         .args(["security", "--offline=true", "--threshold=15"])
         .arg(deploy("spot.service"))
         .output()
         .expect("systemd-analyze runs");
-    let said = String::from_utf8_lossy(&judged.stdout);
-    assert!(judged.status.success(), "{}", said.lines().last().unwrap_or_default());
+    let said = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{}", said.lines().last().unwrap_or_default());
 }
 
 /// Commands run before the first start are run by root, but the journal must belong to the service.
@@ -235,13 +254,15 @@ fn files_created_by_root_are_handed_to_the_services_user() {
     fs::create_dir(&state).expect("made");
     let (user, group) = (65_534, 65_534);
     chown(&state, Some(user), Some(group)).expect("root may give a folder away");
+
     let (_, _, said) = home.spot(&["--yes", "up", "host1", "--for", "10m"]);
     assert!(said.contains("No service runs"), "{said}");
+
     let mut left: Vec<String> = Vec::new();
     for entry in fs::read_dir(&state).expect("there").flatten() {
-        let about = entry.metadata().expect("there");
+        let metadata = entry.metadata().expect("there");
         let name = entry.file_name().to_string_lossy().into_owned();
-        assert_eq!((about.uid(), about.gid()), (user, group), "{name}");
+        assert_eq!((metadata.uid(), metadata.gid()), (user, group), "{name}");
         left.push(name);
     }
     assert!(left.iter().any(|name| name == "journal.db"), "{left:?}: {said}");
@@ -257,6 +278,7 @@ fn the_package_contains_existing_files() {
     for page in ["spot.1", "spot-run.1", "spot-init.1", "spot-doctor.1"] {
         assert!(pages.join(page).exists(), "{page}");
     }
+
     let manifest = fs::read_to_string(deploy("../Cargo.toml")).expect("there");
     let assets = manifest.split("assets = [").nth(1).and_then(|rest| rest.split("\n]").next());
     let sources = assets.expect("assets").lines().filter_map(|line| line.split('"').nth(1));
@@ -277,19 +299,25 @@ fn the_containerfile_matches_the_program() {
         .filter(|line| !line.is_empty() && !line.starts_with('#'))
         .map(|line| line.split_whitespace().collect())
         .collect();
+
     let known =
         ["FROM", "WORKDIR", "COPY", "RUN", "USER", "VOLUME", "STOPSIGNAL", "ENTRYPOINT", "CMD"];
     for line in &lines {
         assert!(known.contains(&line[0]), "{line:?}");
     }
+
     let all = |word: &str| {
-        let named = lines.iter().filter(|line| line[0] == word);
-        named.map(|line| line[1..].join(" ")).collect::<Vec<String>>()
+        lines
+            .iter()
+            .filter(|line| line[0] == word)
+            .map(|line| line[1..].join(" "))
+            .collect::<Vec<String>>()
     };
     // Images include their registry, because Podman would otherwise ask for it.
     assert!(all("FROM").iter().all(|image| image.starts_with("docker.io/library/")), "{whole}");
     // Built and run with the same glibc.
     assert!(all("FROM").iter().all(|image| image.contains("bookworm")), "{whole}");
+
     // The programs that spot runs itself.
     let packages = all("RUN").join(" ");
     assert!(
@@ -298,6 +326,7 @@ fn the_containerfile_matches_the_program() {
             .all(|package| packages.contains(package))
     );
     assert!(packages.contains("s#:/root:#:/var/lib/spot:#"), "ssh keeps its keys in the volume");
+
     assert_eq!(all("USER"), ["spot"]);
     assert_eq!(
         (all("VOLUME"), all("STOPSIGNAL")),
@@ -307,6 +336,7 @@ fn the_containerfile_matches_the_program() {
     assert!(all("COPY").iter().any(|copy| copy.ends_with("/target/dist/spot /usr/bin/spot")));
     assert_eq!(all("CMD"), [r#"["run"]"#]);
     assert!(spot().args(["run", "--help"]).output().expect("it runs").status.success());
+
     let example = fs::read_to_string(deploy("spot.yaml")).expect("there");
     for (key, folder) in [("state: ", "/var/lib/spot"), ("socket: ", "/run/spot/spot.sock")] {
         assert!(example.contains(&format!("\n{key}{folder}\n")), "{key}");
@@ -316,6 +346,7 @@ fn the_containerfile_matches_the_program() {
         });
         assert!(made, "{folder} is made for the user spot");
     }
+
     // The engine would otherwise receive gigabytes of build files.
     let ignored = fs::read_to_string(deploy("../.dockerignore")).expect("there");
     let ignored: Vec<&str> = ignored.lines().map(|line| line.trim_matches('/')).collect();
@@ -329,16 +360,20 @@ fn the_containerfile_matches_the_program() {
 /// Runs the very command of the workflow, whose machine has the image but not the sources.
 #[test]
 fn the_released_compose_file_uses_the_released_image() {
-    let workflow = deploy("../.github/workflows/release.yaml");
-    let workflow = fs::read_to_string(workflow).expect("there");
-    let line = workflow.lines().find(|line| line.contains("sed ")).expect("it is made by sed");
-    let line = line.replace(">release/compose.yaml", "");
+    let workflow = fs::read_to_string(deploy("../.github/workflows/release.yaml")).expect("there");
+    let line = workflow
+        .lines()
+        .find(|line| line.contains("sed "))
+        .expect("it is made by sed")
+        .replace(">release/compose.yaml", "");
+
     let made = Command::new("bash")
         .args(["-euc", line.trim()])
         .current_dir(deploy(".."))
         .envs([("image", "ghcr.io/ada/spot"), ("VERSION", "v1.2.3")])
         .output()
         .expect("a shell runs");
+
     let released: serde_yaml::Value = serde_yaml::from_slice(&made.stdout).expect("it is YAML");
     let service = &released["services"]["spot"];
     assert_eq!(service["image"], "ghcr.io/ada/spot:1.2.3");
@@ -353,6 +388,7 @@ fn the_release_workflow_names_only_parts_that_exist() {
     let workflow: serde_yaml::Value = serde_yaml::from_str(&workflow).expect("it is YAML");
     let (code, known) = run(Command::new("bash").arg(deploy("../tests/run")).arg("--list"));
     assert_eq!(code, 0, "{known}");
+
     for part in
         workflow["jobs"]["long"]["strategy"]["matrix"]["part"].as_sequence().expect("a list")
     {
@@ -408,8 +444,8 @@ impl Repository {
     }
 
     fn commit(&self, subject: &str) -> (bool, String) {
-        let output = self.command("git").args(["commit", "-m", subject]).output();
-        let output = output.expect("git runs");
+        let output =
+            self.command("git").args(["commit", "-m", subject]).output().expect("git runs");
         let said = [output.stdout, output.stderr].concat();
         (output.status.success(), String::from_utf8_lossy(&said).into_owned())
     }
@@ -427,12 +463,14 @@ fn the_pre_commit_hook_refuses_invalid_policies() {
     let (made, said) = repository.commit("bad");
     assert!(!made, "{said}");
     assert!(said.contains("`middling`") && said.contains("policies/home.yaml:5:"), "{said}");
+
     // The hook checks the staged files, not those in the working tree …
     repository.write("policies/home.yaml", POLICY);
     assert!(!repository.commit("bad, though mended beside it").0);
     repository.git(&["add", "policies"]);
     repository.write("policies/home.yaml", &format!("# Mine.{POLICY}"));
     repository.git(&["add", "policies"]);
+
     // … so an unfinished edit does not prevent a commit.
     repository.write("policies/home.yaml", "hosts: [");
     let (made, said) = repository.commit("good, with an edit in progress");
@@ -445,8 +483,12 @@ fn workflow_step(words: &str) -> String {
     let workflow = fs::read_to_string(deploy("policies-workflow.yaml")).expect("there");
     let read: serde_json::Value = serde_yaml::from_str(&workflow).expect("it is YAML");
     let steps = read["jobs"]["check"]["steps"].as_array().expect("steps");
-    let mut commands = steps.iter().filter_map(|step| step["run"].as_str());
-    commands.find(|command| command.starts_with(words)).expect(words).to_owned()
+    steps
+        .iter()
+        .filter_map(|step| step["run"].as_str())
+        .find(|command| command.starts_with(words))
+        .expect(words)
+        .to_owned()
 }
 
 #[test]
@@ -457,6 +499,7 @@ fn the_workflow_puts_what_a_pull_request_changes_into_its_summary() {
         repository.git(&["commit", "--allow-empty", "--no-verify", "-m", branch]);
         repository.git(&["update-ref", &format!("refs/remotes/origin/{branch}"), "HEAD"]);
     };
+
     commit("empty");
     for (branch, policy) in [("broken", "hosts: 3"), ("main", POLICY)] {
         repository.write("policies/home.yaml", policy);
@@ -464,15 +507,19 @@ fn the_workflow_puts_what_a_pull_request_changes_into_its_summary() {
         commit(branch);
     }
     repository.write("policies/home.yaml", &POLICY.replace("medium", "high"));
+
     for (base, code, part) in [
         ("main", 0, "Compared with origin/main:\n- host2"),
         ("empty", 0, "everything is new"),
         ("broken", 0, "are not valid"),
         ("typo", 2, "git knows no such commit"),
     ] {
-        let mut shell = repository.command("bash");
-        shell.envs([("GITHUB_BASE_REF", base), ("GITHUB_STEP_SUMMARY", "/dev/stderr")]);
-        let output = shell.args(["-e", "-c", &step]).output().expect("it runs");
+        let output = repository
+            .command("bash")
+            .envs([("GITHUB_BASE_REF", base), ("GITHUB_STEP_SUMMARY", "/dev/stderr")])
+            .args(["-e", "-c", &step])
+            .output()
+            .expect("it runs");
         let summary = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(code) && summary.contains(part), "{base}: {summary}");
     }
@@ -488,6 +535,7 @@ fn the_workflow_annotates_errors_at_their_line() {
             repository.command("bash").args(["-e", "-c", &step]).output().expect("it runs");
         (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
     };
+
     assert_eq!(run(), (Some(0), String::new()));
     repository.write("policies/home.yaml", &POLICY.replace("medium", "middling"));
     let (code, said) = run();
@@ -510,6 +558,7 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     );
     assert!(home.config.contains("policies: policies\n"), "{}", home.config);
     home.configure(|config| config.replace("policies: policies\n", &git));
+
     let mut service = Running::start(&mut home.command(&["run"]));
     let line = service.says("is in force");
     assert!(line.contains("(\"as it was\" by Ada)"), "{line}");
@@ -518,15 +567,16 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     let push = |signature: &str| {
         let mut caller = std::net::TcpStream::connect(page).expect("the page listens");
         caller.set_read_timeout(Some(LIMIT)).expect("set");
-        let asked = format!(
+        let request = format!(
             "POST /hooks/policies HTTP/1.1\r\nhost: {page}\r\nconnection: close\r\n\
              content-length: 2\r\nx-hub-signature-256: sha256={signature}\r\n\r\n{{}}"
         );
-        caller.write_all(asked.as_bytes()).expect("sent");
-        let mut said = String::new();
-        caller.read_to_string(&mut said).expect("answered");
-        said.lines().next().unwrap_or_default().to_owned()
+        caller.write_all(request.as_bytes()).expect("sent");
+        let mut response = String::new();
+        caller.read_to_string(&mut response).expect("answered");
+        response.lines().next().unwrap_or_default().to_owned()
     };
+
     // HMAC-SHA256 of `{}` with that secret, computed by openssl.
     let signature = "f91e3e9f05cc2df64ac1c26f8adccdffda8d1e4a7a8c50a1a08eeadac6ddfec5";
     assert!(push(&signature.replace('a', "b")).contains("403"));
@@ -552,10 +602,13 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     let mut service = Running::start(&mut home.command(&["run"]));
     service.says("the last valid policies from before this start are in force for now");
     service.says("cannot be followed");
+
     let status = || home.spot(&["status"]).1.split_whitespace().collect::<Vec<_>>().join(" ");
     // The message appears after the next turn, which begins at once.
-    let shown = (0..200).map(|_| status()).find(|shown| shown.contains("cannot be followed"));
-    let shown = shown.expect("it is shown in the end");
+    let shown = (0..200)
+        .map(|_| status())
+        .find(|shown| shown.contains("cannot be followed"))
+        .expect("it is shown in the end");
     for part in [", \"one to spare\" by Ada", "a newer policy was refused"] {
         assert!(shown.contains(part), "{part} in {shown}");
     }
@@ -580,10 +633,12 @@ fn a_linked_policy_is_compared_with_what_its_target_was() {
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8_lossy(&output.stdout).into_owned()
     };
+
     shell("mv policies/home.yaml real; ln -s real link; ln -s ../link policies/home.yaml");
     repository.git(&["add", "policies", "link", "real"]);
     repository.git(&["commit", "--no-verify", "-m", "linked"]);
     repository.write("real", &POLICY.replace("medium", "high"));
+
     let said = shell("spot check --against HEAD policies");
     assert!(said.contains("Compared with HEAD:\n- host2"), "{said}");
 }

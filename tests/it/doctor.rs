@@ -68,9 +68,11 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
     assert_eq!(code, 1, "{out}");
     let document: Value = serde_json::from_str(&out).expect("JSON");
     Shape::named("doctor").holds(&document);
+
     let checks = document["checks"].as_array().expect("checks");
     let users = checks.iter().find(|check| check["sentence"] == "`users` reports host2 as idle");
     assert!(users.is_some_and(|check| check["state"] == "good"), "{document:#}");
+
     for (code, state, sentence, remedy) in [
         ("version", "warning", "host1 runs PVE 8.1.4", "full-upgrade"),
         ("rights", "fault", "lacks VM.Config.Disk on /vms", "pveum acl modify /vms"),
@@ -86,13 +88,15 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
         ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
     ] {
-        let found = checks.iter().find(|check| {
-            let holds = |key: &str, text: &str| {
-                check[key].as_str().is_some_and(|found| found.contains(text))
-            };
-            check["code"] == code && holds("sentence", sentence) && holds("remedy", remedy)
-        });
-        let found = found.unwrap_or_else(|| panic!("{code}: {sentence}\n{document:#}"));
+        let found = checks
+            .iter()
+            .find(|check| {
+                let holds = |key: &str, text: &str| {
+                    check[key].as_str().is_some_and(|found| found.contains(text))
+                };
+                check["code"] == code && holds("sentence", sentence) && holds("remedy", remedy)
+            })
+            .unwrap_or_else(|| panic!("{code}: {sentence}\n{document:#}"));
         assert_eq!(found["state"], state, "{found:#}");
         assert_ne!(found["how"], "", "{found:#}");
     }
@@ -110,8 +114,11 @@ hosts:
     // Only the command has this credential, and the service does not.
     home.write_with_mode("wol", "aa:bb:cc:dd:ee:ff", 0o600);
     let has_error = || {
-        let mut doctor = home.command(&["doctor", "--json"]);
-        let output = doctor.env("CREDENTIALS_DIRECTORY", home.path("")).output().unwrap();
+        let output = home
+            .command(&["doctor", "--json"])
+            .env("CREDENTIALS_DIRECTORY", home.path(""))
+            .output()
+            .unwrap();
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
         let checks = report["checks"].as_array().unwrap();
         checks.iter().any(|check| check["code"] == "wake_interface" && check["state"] == "fault")
@@ -163,6 +170,7 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
     let policy = POLICY.replace("prefer: [host2]", "prefer: [host2]\n    restart: true")
         + "\nmigrations: { bandwidth: 50 MiB/s }\n";
     home.write("policies/home.yaml", &policy);
+
     let (_, out, _) = home.spot(&["doctor"]);
     for expected in [
         "needs the bridge vmbr1, which host2 does not have",
@@ -182,6 +190,7 @@ fn a_host_missing_in_the_cluster_is_reported() {
     let host1 = home.config.lines().find(|line| line.starts_with("  host1:")).expect("there");
     let host9 = host1.replace("host1:", "host9:").replace("127.0.0.1:", "127.0.0.2:");
     home.configure(|config| config.replace(host1, &format!("{host1}\n{host9}")));
+
     let (code, said, _) = home.spot(&["doctor"]);
     assert!(code == 1 && said.contains("spot.yaml names host9, which is not a node"), "{said}");
     assert!(said.contains("take host9 out of `hosts:`"), "{said}");
@@ -195,6 +204,7 @@ fn a_renewed_certificate_is_reported_with_the_line_to_add() {
     let [first, second] = ["host1", "host2"].map(|host| home.cluster.fingerprint(host));
     let old = ["AB"; 32].join(":");
     home.configure(|config| config.replace(&second, &old));
+
     let (code, said, _) = home.spot(&["doctor"]);
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("host2 at https://127.0.0.1"), "{said}");
@@ -218,6 +228,7 @@ fn a_refused_token_is_reported_once_for_all_hosts() {
     let (_, out, _) = exit_and_output(&output.expect("it runs"));
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
+
     let is_refusal = |check: &&Value| {
         let sentence = check["sentence"].as_str().unwrap_or_default();
         sentence.contains("does not accept the token")
@@ -237,12 +248,15 @@ fn the_commands_that_grant_rights_fit_the_existing_roles() {
         let document: Value = serde_json::from_str(&out).expect("JSON");
         let checks = document["checks"].as_array().expect("checks").clone();
         let text = |check: &Value, key: &str| check[key].as_str().unwrap_or_default().to_owned();
-        let found = checks.iter().find(|check| {
-            check["code"] == "rights" && text(check, "sentence").contains("VM.Migrate on /vms")
-        });
-        let found = found.unwrap_or_else(|| panic!("{document:#}"));
+        let found = checks
+            .iter()
+            .find(|check| {
+                check["code"] == "rights" && text(check, "sentence").contains("VM.Migrate on /vms")
+            })
+            .unwrap_or_else(|| panic!("{document:#}"));
         (text(found, "sentence"), text(found, "remedy"))
     };
+
     // An entry on /vms would replace the owner's role on `/`, so the new role must be complete.
     let (_, remedy) = on_guests("own@pve!spot");
     let whole = "role add SpotGuest --privs VM.Audit,VM.Migrate,VM.PowerMgmt";
@@ -253,11 +267,13 @@ fn the_commands_that_grant_rights_fit_the_existing_roles() {
             "{remedy}"
         );
     }
+
     // An account of another person that already has the right, and one that does not.
     let (sentence, remedy) = on_guests("ada@pve!spot");
     assert!(sentence.contains("VM.Config.Disk"), "{sentence}");
     assert!(remedy.contains("--roles SpotHibernate --tokens 'ada@pve!spot'"), "{remedy}");
     assert!(!remedy.contains("--users"), "the user would lose the rest: {remedy}");
+
     let (_, remedy) = on_guests("bob@pve!spot");
     assert!(!remedy.contains("--users"), "the user would lose the rest: {remedy}");
     assert!(remedy.contains("--append --privs VM.Config.Disk,VM.Migrate"), "{remedy}");
@@ -273,8 +289,10 @@ fn proxy_variables_are_ignored() {
     let names =
         ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy", "HTTP_PROXY", "http_proxy"];
     let environment: Vec<(&str, &str)> = names.iter().map(|name| (*name, place.as_str())).collect();
+
     let (_, said) = run(home.command(&["doctor", "-v"]).envs(environment));
     assert!(said.contains("host1 answers at https://127.0.0.1"), "{said}");
+
     proxy.set_nonblocking(true).expect("set");
     let called = proxy.accept().map(|_| ()).map_err(|why| why.kind());
     assert_eq!(called, Err(ErrorKind::WouldBlock), "the proxy was contacted");
@@ -286,15 +304,21 @@ fn repository_checks(home: &Home, policies: &str) -> String {
     home.configure(|config| {
         config.replace("policies: policies\n", &format!("policies: {policies}\n"))
     });
+
     let (_, out, _) = home.spot(&["doctor", "--json"]);
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
-    let found = checks.iter().filter(|check| check["code"] == "repository").map(|check| {
-        let text = |key: &str| check[key].as_str().unwrap_or("nothing").to_owned();
-        assert!(text("how").starts_with("git ls-remote"), "{check:#}");
-        format!("{}: {} → {}", text("state"), text("sentence"), text("remedy"))
-    });
-    found.collect::<Vec<String>>().join("\n")
+
+    checks
+        .iter()
+        .filter(|check| check["code"] == "repository")
+        .map(|check| {
+            let text = |key: &str| check[key].as_str().unwrap_or("nothing").to_owned();
+            assert!(text("how").starts_with("git ls-remote"), "{check:#}");
+            format!("{}: {} → {}", text("state"), text("sentence"), text("remedy"))
+        })
+        .collect::<Vec<String>>()
+        .join("\n")
 }
 
 #[test]
@@ -304,12 +328,17 @@ fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
     assert!(home.config.contains("policies: policies\n"), "{}", home.config);
     let place = home.path("home.git");
     let git = |arguments: &[&str]| {
-        let mut git = Command::new("git");
-        git.env("GIT_CONFIG_GLOBAL", "/dev/null").env_remove("GIT_DIR").current_dir(&place);
-        let own = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
-        let output = git.args(own).args(arguments).output().expect("git runs");
+        let output = Command::new("git")
+            .env("GIT_CONFIG_GLOBAL", "/dev/null")
+            .env_remove("GIT_DIR")
+            .current_dir(&place)
+            .args(["-c", "user.name=Ada", "-c", "user.email=ada@example.org"])
+            .args(arguments)
+            .output()
+            .expect("git runs");
         assert!(output.status.success(), "{arguments:?}: {output:?}");
     };
+
     fs::create_dir(&place).expect("made");
     git(&["init", "--quiet", "--initial-branch=main"]);
     git(&["commit", "--quiet", "--allow-empty", "-m", "empty"]);
@@ -317,9 +346,11 @@ fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
 
     let found = repository_checks(&home, &format!("{{ git: \"{place}\" }}"));
     assert_eq!(found, format!("good: branch main of {place}, policies can be reached → nothing"));
+
     let found = repository_checks(&home, &format!("{{ git: \"{place}\", branch: trunk }}"));
     assert!(found.starts_with("fault: ") && found.contains("no branch `trunk`"), "{found}");
     assert!(found.ends_with("→ look at `branch` in spot.yaml, or push it"), "{found}");
+
     // No process listens there, and HTTP can be read and changed on the way.
     let found = repository_checks(&home, "{ git: \"http://127.0.0.1:1/home.git\" }");
     assert!(
@@ -330,6 +361,7 @@ fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
         found.contains("warning: policies come over a connection that others can tamper with"),
         "{found}"
     );
+
     let found =
         repository_checks(&home, "{ git: \"ssh://git@127.0.0.1:1/home.git\", key: deploy-key }");
     assert!(found.contains("deploy-key is not there → ssh-keygen -t ed25519"), "{found}");
@@ -341,6 +373,7 @@ fn a_qdevice_whose_server_may_be_any_guest_is_reported_until_a_policy_names_its_
     let line = "quorum: { qnetd: outside }";
     let (_, said, _) = home.spot(&["doctor"]);
     assert!(said.contains(line), "{said}");
+
     home.write("policies/home.yaml", &format!("{POLICY}{line}"));
     let (_, said, _) = home.spot(&["doctor"]);
     assert!(!said.contains(line), "{said}");
@@ -367,25 +400,28 @@ fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
     for path in [home.folder.path(), &ssh] {
         fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("it is ours");
     }
+
     // Only root can give the folder to another user.
     let user = match chown(&state, Some(65_534), None) {
         Ok(()) => 65_534,
         Err(_) => nix::unistd::getuid().as_raw(),
     };
+
     let address = port.local_addr().expect("its address");
     let ssh = ssh.display();
     let machine =
         |login| format!("{{ tcp: '{address}', off: {{ run: [{ssh}, {login}, poweroff] }} }}");
-    let lines = home.config.lines().filter(|line| !line.starts_with("state:"));
+    let lines: Vec<_> = home.config.lines().filter(|line| !line.starts_with("state:")).collect();
     home.write(
         "spot.yaml",
         &format!(
             "{}\nstate: state\nmachines: {{ nas: {}, pc: {} }}\n",
-            Vec::from_iter(lines).join("\n"),
+            lines.join("\n"),
             machine("owner"),
             machine("stranger")
         ),
     );
+
     let (_, said, _) = home.spot(&["doctor", "-v"]);
     assert!(said.contains("can log in to nas by ssh"), "{said}");
     let refused = format!("{ssh} ended with 255: uid {user}: Host key verification failed");
@@ -407,6 +443,7 @@ backups:",
   - { match: { name: photos }, needs: databse }";
     let policy = POLICY.replace("guests:", rules);
     home.write("policies/home.yaml", &policy);
+
     let (_, out, _) = home.spot(&["doctor"]);
     for expected in [
         "qm set 140 --onboot 1 --startup order=1,up=60",
@@ -444,6 +481,7 @@ fn doctor_and_quorum_say_that_two_node_lets_no_host_sleep() {
         quorum.contains("2 needed by spot") && !quorum.contains("any single failure"),
         "{quorum}"
     );
+
     for said in [quorum, home.spot(&["doctor", "-v"]).1] {
         assert!(
             said.contains("does not rely on two_node") && said.contains("split brain"),
@@ -478,8 +516,9 @@ guests:
 policies:
   - { name: backups, hosts: [host2], for_backups: { storage: dump } }
 ";
+
     let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
-    let out = Vec::from_iter(out.split_whitespace()).join(" ");
+    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
     for expected in [
         "cannot back up guest 100. It was hibernated manually on host1",
         "job cold has mode stop",

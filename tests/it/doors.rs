@@ -89,15 +89,21 @@ fn until(home: &Home, wanted: impl Fn(&Value) -> bool) -> Value {
     let mut events = TcpStream::connect(home.web_address()).expect("it listens");
     events.set_read_timeout(Some(LIMIT)).expect("a limit");
     events.write_all(b"GET /events HTTP/1.1\r\nHost: spot\r\n\r\n").expect("sent");
-    let lines = BufReader::new(events).lines().map_while(Result::ok);
-    let turns = lines.filter(|line| line.starts_with("event:")).take(300);
-    turns.map(|_| home.json(&["status", "--json"])).find(wanted).expect("it comes to that")
+
+    BufReader::new(events)
+        .lines()
+        .map_while(Result::ok)
+        .filter(|line| line.starts_with("event:"))
+        .take(300)
+        .map(|_| home.json(&["status", "--json"]))
+        .find(wanted)
+        .expect("it comes to that")
 }
 
 fn count(home: &Home, kind: &str) -> usize {
     let history = home.json(&["history", "--last", "500", "--json"]);
-    let entries = history["entries"].as_array().expect("entries").iter();
-    entries.filter(|entry| entry["kind"] == kind).count()
+    let entries = history["entries"].as_array().expect("entries");
+    entries.iter().filter(|entry| entry["kind"] == kind).count()
 }
 
 /// The service in the guest.
@@ -121,6 +127,7 @@ impl Model {
         let (next, token) = channel();
         let noted = Arc::clone(&heard);
         let token = Arc::new(Mutex::new(token));
+
         std::thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
                 let noted = noted.clone();
@@ -150,6 +157,7 @@ fn serve(
         head.push_str(&std::mem::take(&mut line));
     }
     noted.lock().expect("not poisoned").push(head.clone());
+
     let lower = head.to_lowercase();
     let upgrades = |line: &str| line.starts_with("connection:") && line.contains("upgrade");
     if lower.contains("upgrade: websocket") && lower.lines().any(upgrades) {
@@ -158,12 +166,14 @@ fn serve(
         reader.read_exact(&mut said)?;
         return stream.write_all(&said);
     }
+
     if head.starts_with("GET /stream ") {
         stream.write_all(STREAM.as_bytes())?;
         let read = token.lock().expect("not poisoned").recv_timeout(LIMIT).is_ok();
         let second: &[u8] = if read { b"6\r\nsecond\r\n0\r\n\r\n" } else { b"" };
         return stream.write_all(second);
     }
+
     let length = lower.split("content-length: ").nth(1).and_then(|rest| rest.lines().next());
     let body = match length.and_then(|length| length.parse().ok()) {
         Some(length) => std::io::copy(&mut reader.take(length), &mut std::io::sink())?.to_string(),
@@ -182,8 +192,11 @@ struct Answer {
 
 impl Answer {
     fn header(&self, name: &str) -> Option<&str> {
-        let mut lines = self.head.lines().filter_map(|line| line.split_once(": "));
-        lines.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
+        self.head
+            .lines()
+            .filter_map(|line| line.split_once(": "))
+            .find(|(known, _)| known.eq_ignore_ascii_case(name))
+            .map(|(_, value)| value)
     }
 }
 
@@ -210,8 +223,10 @@ fn send(at: SocketAddr, line: &str, more: &str, body: &str) -> Answer {
          close\r\n\r\n{body}"
     );
     stream.write_all(request.as_bytes()).expect("sent");
+
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("an answer");
+
     let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
     let status = head.split(' ').nth(1).and_then(|code| code.parse().ok()).expect("a status");
     Answer { status, head: head.to_owned(), body: body.to_owned() }
@@ -219,17 +234,20 @@ fn send(at: SocketAddr, line: &str, more: &str, body: &str) -> Answer {
 
 /// The configuration of that proxy in `docs/doors.md`, with the addresses of this home.
 fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> String {
-    let readme = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/doors.md");
-    let readme = fs::read_to_string(readme).expect("there is a page");
-    let (_, after) = readme.split_once(&format!("```{kind}\n")).expect("the lines are there");
+    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/doors.md");
+    let manual = fs::read_to_string(manual).expect("there is a page");
+    let (_, after) = manual.split_once(&format!("```{kind}\n")).expect("the lines are there");
     let (block, _) = after.split_once("```").expect("they end");
-    let block = block.replace("listen 80;", &format!("listen {proxy};"));
-    let block = block.replace(
-        "http://llm.home.arpa {",
-        &format!("http://:{} {{\n    bind 127.0.0.1", proxy.port()),
-    );
-    let block = block.replace("192.168.1.60:8080", &model.to_string());
-    block.replace("127.0.0.1:8010", &home.web_address().to_string()).replace("TOKEN", TOKEN)
+
+    block
+        .replace("listen 80;", &format!("listen {proxy};"))
+        .replace(
+            "http://llm.home.arpa {",
+            &format!("http://:{} {{\n    bind 127.0.0.1", proxy.port()),
+        )
+        .replace("192.168.1.60:8080", &model.to_string())
+        .replace("127.0.0.1:8010", &home.web_address().to_string())
+        .replace("TOKEN", TOKEN)
 }
 
 fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
@@ -245,6 +263,7 @@ fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
         lines("nginx", at, home, model)
     );
     fs::write(folder.join("nginx.conf"), text).expect("written");
+
     let mut command = Command::new("/usr/sbin/nginx");
     command.arg("-p").arg(folder).arg("-c").arg(folder.join("nginx.conf"));
     (Running::start(&mut command), at)
@@ -255,6 +274,7 @@ fn caddy(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
     let folder = home.folder.path();
     let text = format!("{{\n    admin off\n}}\n{}", lines("caddyfile", at, home, model));
     fs::write(folder.join("Caddyfile"), text).expect("written");
+
     let mut command = Command::new("/usr/bin/caddy");
     command.args(["run", "--adapter", "caddyfile", "--config"]).arg(folder.join("Caddyfile"));
     (Running::start(command.env("HOME", folder).env_remove("XDG_DATA_HOME")), at)
@@ -286,6 +306,7 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     assert!((3..=600).contains(&after), "{after}");
     assert!(first.body.contains("http-equiv=\"refresh\""), "{}", first.body);
     assert_waits_for_nameless_guest(&first);
+
     loop {
         let answer = get(at, "/chat", "Authorization: Bearer of-the-visitor\r\n");
         if answer.status == 200 {
@@ -295,12 +316,15 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
         assert_eq!(answer.status, 503, "{}", answer.head);
         assert!(began.elapsed() < LIMIT, "it never answered: {}", answer.body);
     }
+
     let door = &home.json(&["status", "--json"])["doors"][0];
     assert_eq!((door["state"].as_str(), door["host"].as_str()), (Some("open"), Some("host3")));
+
     // The visitor's headers reach the service, but the token of the door does not.
     let heard = model.heard();
     assert!(heard.contains("Bearer of-the-visitor") && !heard.contains(TOKEN), "{heard}");
     assert!(heard.contains("Host: llm.home.arpa\r\n"), "{heard}");
+
     // A hundred further requests add nothing to the journal.
     for _ in 0..100 {
         assert_eq!(get(at, "/", "").status, 200);
@@ -326,6 +350,7 @@ fn what_a_model_needs(at: SocketAddr, next: &Sender<()>) {
         }
         said
     };
+
     let mut socket = open(
         "GET /socket HTTP/1.1\r\nHost: llm.home.arpa\r\nConnection: keep-alive, Upgrade\r\nUpgrade: \
          websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: \
@@ -382,22 +407,24 @@ struct Waiting {
 impl Hooks for Waiting {
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let since = |asked: Duration| Some(stage.clock.now().monotonic.saturating_sub(asked));
+        let since = |asked: Duration| Some(simulation.clock.now().monotonic.saturating_sub(asked));
         let door = &turn.report.status().doors[0];
         let first = |cell: &Cell<Option<Duration>>, now: bool| {
             if let (true, None, Some(asked)) = (now, cell.get(), self.asked.get()) {
                 cell.set(since(asked));
             }
         };
+
         if door.asked.is_some() && self.asked.get().is_none() {
             self.asked.set(Some(turn.at));
         }
+
         // Only host3 starts after the request.
-        let ready = |kept: &StoredEntry| matches!(kept.entry, Entry::HostReady { .. });
+        let ready = |stored: &StoredEntry| matches!(stored.entry, Entry::HostReady { .. });
         first(&self.ready, turn.report.entries.iter().any(ready));
         first(&self.open, door.state == DoorState::Open);
         lasts
@@ -412,7 +439,8 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
     let waiting = Rc::new(Waiting::default());
-    let _stage = block_on_local(play(story.home(), &waiting));
+
+    let _simulation = block_on_local(play(story.home(), &waiting));
     let ready = waiting.ready.get().expect("ready");
     let open = waiting.open.get().expect("open");
     println!("host ready after {ready:?}, door open after {open:?}");
@@ -447,10 +475,12 @@ fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: 
         let by_agent = get(at, "/", "User-Agent: Uptime-Kuma/1.23.16\r\n");
         [by_agent, get(at, "/health?full=1", "")].map(|answer| answer.status)
     };
+
     assert_eq!(monitors(), [503; 2]);
     let first_turn = until(home, |_| true)["at"].clone();
     let later = until(home, |status| status["at"] != first_turn);
     assert_eq!(later["doors"][0]["asked"], Value::Null, "{later}");
+
     a_visit(home, at, model);
     assert_eq!(monitors(), [200; 2]);
 }
@@ -467,18 +497,23 @@ fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
     let path = format!("/door/llm?token={TOKEN}&wait=5m");
     let from =
         |clients: &str| get(home.web_address(), &path, &format!("X-Forwarded-For: {clients}\r\n"));
+
     let ignored = from("192.0.2.5");
     assert!(ignored.status == 503 && ignored.body.contains("does not wake it"), "{}", ignored.body);
+
     until(&home, |status| status["doors"][1]["name"] == "raw");
     let mut closed = TcpStream::connect(listen).expect("it listens");
     closed.set_read_timeout(Some(LIMIT)).expect("a limit");
     assert_eq!(closed.read(&mut [0]).expect("it is closed"), 0);
-    // Only the last entry is the proxy's own word.
+
+    // Only the last entry is added by the proxy, so only that one counts.
     assert_eq!(from("192.0.2.5, 192.0.2.40").status, 200);
     assert_eq!((from("192.0.2.5").status, get(listen, "/", "").status), (200, 200));
+
     let first_turn = until(&home, |_| true)["at"].clone();
     let later = until(&home, |status| status["at"] != first_turn);
     assert_eq!(later["doors"][1]["asked"], Value::Null, "{later}");
+
     let why = home.json(&["why", "host3", "--json"]).to_string();
     assert!(why.contains("192.0.2.40 connected to "), "{why}");
 }
@@ -495,6 +530,7 @@ fn visitors_who_wait_at_a_door_keep_nobody_else_out() {
         let answered = answered.clone();
         std::thread::spawn(move || answered.send(get(at, &path, "").status));
     }
+
     let next = || answers.recv_timeout(LIMIT).expect("an answer");
     assert_eq!([(); 16].map(|()| next()), [503; 16], "these come back later");
     assert_eq!(get(at, "/", "").status, 200);
@@ -516,14 +552,18 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
         let answer = get(home.web_address(), path, &token);
         assert!([403, 404].contains(&answer.status), "{path} {token}: {}", answer.head);
     }
+
     assert_eq!(until(&home, |status| status["quorate"] == true)["doors"][0]["state"], "closed");
     assert_eq!(count(&home, "lease_granted"), 0);
+
     let odd = get(home.web_address(), &format!("/door/llm?token={TOKEN}&wait=soon"), "");
     assert_eq!((odd.status, count(&home, "lease_granted")), (400, 0), "{}", odd.body);
+
     // A waiting request is answered as soon as the guest runs.
     let waited = get(home.web_address(), &format!("/door/llm?token={TOKEN}&wait=5m"), "");
     assert_eq!(waited.status, 200, "{}", waited.body);
     assert!(!waited.body.contains("http-equiv"), "a forgotten tab would keep the host on");
+
     let why = home.json(&["why", "host3", "--json"]);
     let reason = &why["host"]["reasons"][0];
     assert_eq!(reason["code"], "door", "{why}");
@@ -536,16 +576,19 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     let home =
         with_doors(&format!("ssh: {{ host: host3, listen: '{listen}', to: '{to}', idle: 1m }}"));
     assert_eq!(get(home.web_address(), "/door/ssh?token=", "").status, 403, "it has no route");
+
     let connect = || {
         let stream = TcpStream::connect(listen).expect("it listens");
         stream.set_read_timeout(Some(LIMIT)).expect("a limit");
         stream
     };
+
     // This client has said everything before the host is on.
     let mut early = connect();
     early.write_all(b"GET / HTTP/1.1\r\n\r\n").expect("sent");
     early.shutdown(std::net::Shutdown::Write).expect("closed");
     until(&home, |status| status["doors"][0]["state"] == "open");
+
     // The service starts later than its host.
     let model = Model::at(to);
     let mut answer = String::new();
@@ -560,6 +603,7 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     let status = until(&home, |status| time(&status["at"]) > Some(long_idle));
     assert!(time(&status["doors"][0]["until"]) > Some(long_idle), "{status}");
     assert_eq!((count(&home, "lease_granted"), count(&home, "door_quiet")), (1, 0));
+
     drop(silent);
     until(&home, |status| status["doors"][0]["until"].is_null());
     assert_eq!(count(&home, "door_quiet"), 1);
@@ -576,6 +620,7 @@ fn a_door_whose_service_is_down_closes_no_other() {
     let mut home =
         with_doors(&[door("dead", dead, nobody), door("fine", healthy, model.at)].join(", "));
     until(&home, |status| status["quorate"] == true);
+
     let visit = |_| {
         let mut stream = TcpStream::connect(dead).expect("it listens");
         stream.write_all(b"GET / HTTP/1.1\r\n\r\n").expect("sent");
@@ -585,11 +630,13 @@ fn a_door_whose_service_is_down_closes_no_other() {
     let waiting: Vec<TcpStream> = (0..193).map(visit).collect();
     home.running.as_mut().expect("it runs").says("door dead refuses connections");
     assert_eq!(get(healthy, "/", "").body, HELLO);
+
     // Clients that have gone give way to one that is there.
     drop(waiting);
     until(&home, |status| status["quorate"] == true);
     let mut patient = visit(0);
     home.running.as_mut().expect("it runs").says("the client had closed its side");
+
     let late = Model::at(nobody);
     let mut answer = String::new();
     patient.set_read_timeout(Some(LIMIT)).expect("a limit");
@@ -604,10 +651,12 @@ fn a_door_names_its_guest_by_name() {
     let home =
         with_doors(&format!("a: {{ guest: router, {token} }}, b: {{ guest: ruter, {token} }}"));
     until(&home, |status| status["doors"][0]["guest"] == 100);
+
     let ask =
         |name: &str| get(home.web_address(), &format!("/door/{name}?token={TOKEN}&wait=5m"), "");
     let open = ask("a");
     assert!(open.status == 200 && open.body.contains("<h1>router is on"), "{}", open.body);
+
     until(&home, |status| !status["doors"][0]["until"].is_null());
     let misspelt = ask("b");
     assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
@@ -645,12 +694,14 @@ fn a_door_waits_until_its_service_answers() {
     let ask = |name: &str, wait: &str| {
         get(home.web_address(), &format!("/door/{name}?token={TOKEN}{wait}"), "")
     };
+
     assert_eq!(ask("url", "").status, 503);
     until(&home, |status| status["doors"][0]["state"] == "open");
     for name in ["url", "port"] {
         let answer = ask(name, "");
         assert!(answer.status == 503 && answer.body.contains("Waiting for"), "{}", answer.body);
     }
+
     let model = Model::at(service);
     for name in ["url", "port", "url", "url"] {
         assert_eq!(ask(name, "&wait=1m").status, 200, "{name}");
@@ -663,20 +714,24 @@ fn a_refused_door_is_started_anyway_by_whoever_knows_the_password() {
     let home = with_doors(LLM_DOOR);
     until(&home, |status| status["quorate"] == true);
     assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
+
     let at_once = get(home.web_address(), &format!("/door/llm?token={TOKEN}"), "");
     assert!(at_once.status == 503 && !at_once.body.contains("is starting"), "{}", at_once.body);
     let path = format!("/door/llm?token={TOKEN}&wait=5m");
     let refused = get(home.web_address(), &path, "");
     assert_eq!(refused.status, 503);
+
     let quoted = |text: &str, after: &str| {
         let (_, rest) = text.split_once(after).unwrap_or_else(|| panic!("{after} in {text}"));
         rest.split('"').next().unwrap_or_default().to_owned()
     };
     let button = quoted(&refused.body, "<a href=\"");
     assert_eq!(get(home.web_address(), &button, "").status, 401);
+
     let login = post(home.web_address(), "/login", "", &format!("name=anna&password={TOKEN}"));
     let cookie = login.header("set-cookie").and_then(|all| all.split(';').next());
     let cookie = format!("Cookie: {}\r\n", cookie.expect("a session"));
+
     let shown = get(home.web_address(), &button, &cookie).body;
     let field = |name: &str| format!("{name}={}", quoted(&shown, &format!("\"{name}\" value=\"")));
     let form = [field("form"), field("door")].join("&");
@@ -692,6 +747,7 @@ fn the_refusal_of_one_door_closes_no_other() {
         with_doors(&format!("llm: {{ guest: 200, {token} }}, ssh: {{ host: host3, {token} }}"));
     until(&home, |status| status["quorate"] == true);
     assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
+
     assert_eq!(get(home.web_address(), &format!("/door/ssh?token={TOKEN}"), "").status, 503);
     let status = until(&home, |status| status["doors"][1]["state"] == "refused");
     assert_eq!(status["doors"][0]["state"], "closed");

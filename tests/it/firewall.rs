@@ -34,12 +34,15 @@ const ON: &str = "  /cluster/firewall/options: { enable: 1 }\n";
 fn finding(here: &str, firewall: &str) -> Value {
     let home = Home::at_speed(&format!("{WORLD}{firewall}"), POLICY, 1);
     home.configure(|config| config.replace("here: outside", &format!("here: {here}")) + LISTENERS);
+
     let (_, out, errors) = home.spot(&["doctor", "--json"]);
     let document: Value = serde_json::from_str(&out).unwrap_or_else(|_| panic!("{out}{errors}"));
+
     let requests = home.read("requests.jsonl");
     assert!(["POST", "PUT"].iter().all(|method| !requests.contains(method)), "{requests}");
-    let mut checks = document["checks"].as_array().expect("checks").iter();
-    checks.find(|check| check["code"] == "firewall").cloned().unwrap_or_default()
+
+    let checks = document["checks"].as_array().expect("checks");
+    checks.iter().find(|check| check["code"] == "firewall").cloned().unwrap_or_default()
 }
 
 fn commands(finding: &Value) -> Vec<&str> {
@@ -80,6 +83,7 @@ fn only_missing_rules_are_printed() {
   /cluster/firewall/groups/wake:
     - { type: in, action: ACCEPT, enable: 1, proto: udp, source: 127.0.0.0/8 }
 ";
+
     let found = finding("host1", &format!("{ON}{rules}"));
     assert!(matches!(commands(&found)[..], [only] if only.contains("--dport 2222")), "{found:#}");
 }
@@ -96,6 +100,7 @@ fn a_rule_that_pve_skips_does_not_count() {
     - { type: in, action: ACCEPT, enable: 1, proto: udp }
   /cluster/firewall/groups/all: [{ type: in, action: ACCEPT, enable: 1 }]
 ";
+
     let found = finding("host1", &format!("{ON}{rules}"));
     assert!(matches!(commands(&found)[..], [only] if only.contains("--dport 2222")), "{found:#}");
 }
@@ -139,6 +144,7 @@ fn a_rule_counts_only_at_its_interface() {
   /cluster/firewall/groups/all: [{ type: in, action: ACCEPT, enable: 1 }]
   /cluster/firewall/groups/wake: [{ type: in, action: ACCEPT, enable: 1, proto: udp }]
 ";
+
     let found = finding("host1", &format!("{ON}{rules}"));
     assert!(matches!(commands(&found)[..], [only] if only.contains("--dport 2222")), "{found:#}");
 }
@@ -160,6 +166,7 @@ fn aliases_and_ip_sets_stand_for_their_addresses() {
 ";
     let host = ("host1", "/nodes/host1");
     let guest = ("{ vmid: 105 }", "/nodes/host1/lxc/105");
+
     for ((here, path), fields, missing) in [
         (host, "source: dc/lan", 0),
         (host, "source: +home", 0),

@@ -48,16 +48,18 @@ impl Talking {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the program starts");
+
         let (sender, bytes) = channel();
         let mut out = child.stdout.take().expect("piped");
         std::thread::spawn(move || {
-            let mut some = [0; 4_096];
-            while let Ok(many @ 1..) = out.read(&mut some) {
-                if sender.send(some[..many].to_vec()).is_err() {
+            let mut buffer = [0; 4_096];
+            while let Ok(length @ 1..) = out.read(&mut buffer) {
+                if sender.send(buffer[..length].to_vec()).is_err() {
                     return;
                 }
             }
         });
+
         Talking { child, bytes, heard: String::new(), past: 0, question: String::new() }
     }
 
@@ -66,6 +68,7 @@ impl Talking {
         // A question is drawn once more with its answer, and what is typed then is discarded.
         let question = std::mem::take(&mut self.question);
         assert!(!question.contains(text), "wait for what stands between the two `{text}` first");
+
         loop {
             if let Some(at) = self.heard[self.past..].find(text) {
                 self.past += at + text.len();
@@ -139,10 +142,12 @@ fn assert_sound(home: &Home) {
     assert_eq!(code, 0, "{said}");
     let (code, said) = home.run(&["doctor"]);
     assert!(code == 0 && said.contains("No errors"), "{said}");
+
     let secret = home.path("here/credentials/pve-token");
     assert_eq!(fs::read_to_string(&secret).expect("there").trim(), SECRET);
     let mode = fs::metadata(&secret).expect("there").permissions().mode();
     assert_eq!(mode & 0o777, 0o600, "only its owner reads the secret");
+
     for file in ["here/spot.yaml", "here/policies/home.yaml"] {
         let text = home.read(file);
         assert!(!text.contains(SECRET), "{file} holds the secret");
@@ -153,12 +158,15 @@ fn assert_sound(home: &Home) {
 fn a_script_answers_every_question_with_options() {
     let home = empty_home(WORLD);
     let flags = all_flags(&home);
+
     let (code, said) = init(&home, &flags);
     assert_eq!(code, 0, "{said}");
     assert!(said.contains("doctor reports") && !said.contains(SECRET), "{said}");
     assert!(said.lines().count() < 25, "its next step is not buried: {said}");
+
     let config = home.read("here/spot.yaml");
     assert!(config.contains("mode: dry-run") && config.contains("here: outside"), "{config}");
+
     // The cluster's own CA stays valid when certificates are renewed. host3 is off, so it could not
     // confirm its certificate.
     assert!(config.contains("\nca: pve-root-ca.pem\n"), "{config}");
@@ -167,6 +175,7 @@ fn a_script_answers_every_question_with_options() {
     let pinned: Vec<&str> =
         config.split("\n  host").filter(|section| section.contains("pins:")).collect();
     assert!(matches!(pinned[..], [section] if section.starts_with('3')), "{config}");
+
     let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("enforce: true") && policy.contains("hosts: [host2]"), "{policy}");
     assert_sound(&home);
@@ -180,6 +189,7 @@ fn a_script_answers_every_question_with_options() {
         assert!(code == 2 && said.contains("--overwrite"), "{code}: {said}");
         assert_eq!(home.read("here/spot.yaml"), edited);
     }
+
     home.write("here/policies/own.yaml", "timezone: UTC\n");
     let before = home.read("here/policies/home.yaml");
     let (_, said) = init(&home, &[flags.clone(), vec!["--overwrite".into()]].concat());
@@ -198,6 +208,7 @@ fn standalone(more: &str) -> (Home, Vec<String>) {
          tokens: [{{ id: 'spot@pve!spot', secret: '{SECRET}' }}]\n"
     ));
     home.write_with_mode("secret", SECRET, 0o600);
+
     let flags = vec![
         format!("--url={}", home.cluster.url("host1")),
         format!("--fingerprint={}", home.cluster.fingerprint("host1")),
@@ -214,11 +225,13 @@ fn a_standalone_host_is_set_up_and_powered_off() {
     let inside = [flags.clone(), vec!["--here=host1".into(), "--tier=host1=high".into()]].concat();
     let (code, said) = init(&home, &inside);
     assert!(code == 2 && said.contains("run it on another machine"), "{code}: {said}");
+
     let (code, said) = init(&home, &flags);
     assert_eq!(code, 0, "{said}");
     let (_, said) = home.run(&["doctor", "-v"]);
     assert!(said.contains("it has no quorum to keep"), "{said}");
     assert_sound(&home);
+
     let (code, said) = home.run(&["down", "host1", "--yes"]);
     assert!(code == 0 && said.contains("host1 is off"), "{code}: {said}");
     // That it does not answer now is no fault.
@@ -246,13 +259,19 @@ fn without_a_terminal_a_missing_answer_names_its_option() {
         assert!(said.contains(name), "{flag}: {said}");
         assert!(!home.path("here/spot.yaml").exists(), "{flag}: nothing is written");
     }
+
     // --yes accepts the proposed values, but confirms no certificate.
     let without = |names: &[&str]| -> Vec<String> {
-        let kept = flags.iter().filter(|flag| !names.iter().any(|name| flag.starts_with(name)));
-        kept.cloned().chain(["--yes".into()]).collect()
+        flags
+            .iter()
+            .filter(|flag| !names.iter().any(|name| flag.starts_with(name)))
+            .cloned()
+            .chain(["--yes".into()])
+            .collect()
     };
     let (code, said) = init(&home, &without(&["--fingerprint"]));
     assert!(code == 2 && said.contains("--fingerprint"), "{code}: {said}");
+
     let (code, said) =
         init(&home, &without(&["--tier", "--here", "--rest-now", "--token-id", "--mac=host2"]));
     assert_eq!(code, 0, "{said}");
@@ -264,10 +283,13 @@ fn a_wrong_answer_is_refused_before_the_token_is_sent() {
     let home = empty_home(WORLD);
     let flags = all_flags(&home);
     let with = |old: &str, new: &str| -> Vec<String> {
-        let change = |flag: &String| if flag.starts_with(old) { new.into() } else { flag.clone() };
-        flags.iter().map(change).collect()
+        flags
+            .iter()
+            .map(|flag| if flag.starts_with(old) { new.into() } else { flag.clone() })
+            .collect()
     };
     let other = "--fingerprint=".to_owned() + &"AB:".repeat(31) + "AB";
+
     for (flags, expected) in [
         (with("--fingerprint", &other), "does not match --fingerprint"),
         (with("--url", "--url=http://127.0.0.1:1"), "PVE uses only https"),
@@ -289,9 +311,11 @@ fn a_wrong_answer_is_refused_before_the_token_is_sent() {
         assert!(!home.path("here/spot.yaml").exists(), "{expected}: nothing is written");
         assert!(!said.contains(SECRET), "{said}");
     }
+
     home.write("secret", "another");
     let (code, said) = init(&home, &flags);
     assert!(code == 2 && said.contains("refuses this token"), "{code}: {said}");
+
     fs::set_permissions(home.path("secret"), fs::Permissions::from_mode(0o644)).expect("set");
     let (code, said) = init(&home, &flags);
     // Other users could read the secret now.
@@ -307,6 +331,7 @@ fn a_person_answers_at_a_terminal() {
         &line,
         "/dev/null",
     ]));
+
     for (question, answer) in [
         ("host's API, such as", "https://127.0.0.1:1"),
         ("cannot be reached … host's API, such as", home.cluster.url("host1").as_str()),
@@ -344,11 +369,13 @@ fn a_person_answers_at_a_terminal() {
         question.split(" … ").for_each(|part| talk.says(part));
         talk.answer(answer);
     }
+
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
     assert!(said.contains("No errors"), "{said}");
     assert!(said.contains(&home.cluster.fingerprint("host1")), "the fingerprint was shown: {said}");
     assert!(!said.contains(SECRET), "the secret was not: {said}");
+
     let policy = home.read("here/policies/home.yaml");
     assert!(!policy.contains("enforce") && policy.contains("watts: 35"), "{policy}");
     assert!(said.contains("CHF") && home.path("here/policies/home.yaml.old").exists(), "{said}");
@@ -357,10 +384,12 @@ fn a_person_answers_at_a_terminal() {
 
 /// The MAC address of a network card of this machine, in the notation of PVE's guests.
 fn own_nic() -> Option<String> {
-    let cards = fs::read_dir("/sys/class/net").ok()?.flatten();
-    let addresses = cards.filter_map(|card| fs::read_to_string(card.path().join("address")).ok());
-    let mut addresses = addresses.map(|text| text.trim().to_owned());
-    addresses.find(|mac| mac.len() == 17 && mac != "00:00:00:00:00:00")
+    fs::read_dir("/sys/class/net")
+        .ok()?
+        .flatten()
+        .filter_map(|card| fs::read_to_string(card.path().join("address")).ok())
+        .map(|text| text.trim().to_owned())
+        .find(|mac| mac.len() == 17 && mac != "00:00:00:00:00:00")
 }
 
 /// PVE has no MAC address for host2, host2 serves a storage, and this machine is guest 105.
@@ -379,23 +408,30 @@ fn missing_settings_are_found_on_the_cluster() {
             ),
         );
     let home = empty_home(&world);
+
     let asked = ["--here", "--tier", "--rest-now", "--token-id", "--mac=host2"];
-    let flags = all_flags(&home);
-    let given = flags.iter().filter(|flag| !asked.iter().any(|name| flag.starts_with(name)));
-    let (code, said) = init(&home, &given.cloned().chain(["--yes".into()]).collect::<Vec<_>>());
+    let flags: Vec<_> = all_flags(&home)
+        .into_iter()
+        .filter(|flag| !asked.iter().any(|name| flag.starts_with(name)))
+        .chain(["--yes".into()])
+        .collect();
+    let (code, said) = init(&home, &flags);
     assert_eq!(code, 0, "{said}");
     assert!(
         said.contains("host1 (3 votes), host2 (1 vote), host3 (1 vote, not a member"),
         "{said}"
     );
+
     let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("mac: \"a8:a1:59:00:00:02\""), "of the report: {policy}");
     assert!(policy.contains("serves: [{ storage: shared, busy_when: guests }]"), "{policy}");
+
     if own.is_some() {
         let config = home.read("here/spot.yaml");
         assert!(config.contains("here: { vmid: 105 }"), "{config}");
         let (_, said) = home.run(&["doctor", "-v"]);
         assert!(said.contains("spot runs in guest 105, as its network shows"), "{said}");
+
         // A wrong value is reported.
         let wrong = config.replace("here: { vmid: 105 }", "here: outside");
         fs::write(home.path("here/spot.yaml"), wrong).expect("written");
@@ -420,6 +456,7 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
         "tokens: [{{ id: 'spot@pve!spot', secret: '{SECRET}', rights: {{ by: {looks} }} }}]"
     );
     let home = empty_home(&(world.replace("votes: 3", "votes: 1") + &token));
+
     let (code, said) = init(&home, &[all_flags(&home), vec!["--advise".into()]].concat());
     assert!(!said.contains("warning  "), "only errors are listed: {said}");
     let said = said + &home.run(&["doctor", "-v"]).1;
@@ -430,6 +467,7 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     {
         assert!(said.contains(part), "{part}: {said}");
     }
+
     let path = home.path("here/spot.yaml");
     let armed =
         fs::read_to_string(&path).expect("written").replace("\nmode: dry-run", "\nmode: act");
@@ -444,6 +482,7 @@ fn uneven_votes_are_advised_only_with_their_risk() {
     let home = empty_home(&world.replace("shared: true, kind: nfs", "shared: false, kind: dir"));
     let (code, said) = init(&home, &all_flags(&home));
     assert_eq!(code, 0, "{said}");
+
     let (_, said) = home.run(&["quorum", "--advise"]);
     assert!(said.contains("The risk: if host1 fails"), "{said}");
 }

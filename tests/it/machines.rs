@@ -49,13 +49,13 @@ impl Hooks for Last {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
         self.status.replace(Some(turn.report.status().clone()));
-        for kept in &turn.report.entries {
-            if let Entry::WayTried { way, woke: true, .. } = &kept.entry {
+        for stored in &turn.report.entries {
+            if let Entry::WayTried { way, woke: true, .. } = &stored.entry {
                 self.switched.borrow_mut().push(way.clone());
             }
         }
@@ -70,6 +70,7 @@ fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation,
     let reading = Story::read(&PolicyFile { name: name.into(), text }, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
     home.lasts = lasts;
+
     let last = Rc::new(Last::default());
     (block_on_local(play(home, &last)), last)
 }
@@ -77,16 +78,20 @@ fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation,
 #[test]
 #[ignore = "slow; tests/run machines runs it"]
 fn thirty_nights_miss_no_backup_and_waste_no_time() {
-    let (stage, _) = played("machine-backup-server", ("", ""), 30 * DAY);
-    let world = stage.world();
+    let (simulation, _) = played("machine-backup-server", ("", ""), 30 * DAY);
+    let world = simulation.world();
     let backup = HostName::from("backup");
     let tally = world.tally();
     assert_eq!((tally.backups, tally.backups_failed), (30, 0));
     assert_eq!(tally.promises_broken, [""; 0]);
-    let edge = |what: &str| what.starts_with("is switched on") || what == "is off";
-    let edges =
-        world.log().iter().filter(|event| event.who == backup.as_str() && edge(&event.what));
-    let edges: Vec<_> = edges.map(|event| event.at).collect();
+
+    let is_edge = |what: &str| what.starts_with("is switched on") || what == "is off";
+    let edges: Vec<_> = world
+        .log()
+        .iter()
+        .filter(|event| event.who == backup.as_str() && is_edge(&event.what))
+        .map(|event| event.at)
+        .collect();
     let nights: Vec<i64> =
         edges.chunks(2).map(|on| on[1].duration_since(on[0]).as_secs()).collect();
     println!("seconds on, night by night: {nights:?}");
@@ -104,11 +109,12 @@ fn a_test_wake_tries_each_way() {
 #[test]
 fn the_counted_energy_is_what_the_plug_has_delivered() {
     let later = ("{ at: \"Mon 13:00\", crash: host3 }", "{ at: \"Mon 13:00\", press: host2 }");
-    let (stage, last) = played("machine-plug-is-cycled-only-when-off", later, DAY);
-    let on = stage.world().tally().awake[&"host3".into()].as_secs_f64();
+    let (simulation, last) = played("machine-plug-is-cycled-only-when-off", later, DAY);
+    let on = simulation.world().tally().awake[&"host3".into()].as_secs_f64();
     // A simulated host draws 60 W, and 1.5 W while it is off.
     let kwh = |watts: f64, seconds: f64| watts * seconds / 3.6e6;
     let off = DAY.as_secs_f64() - on;
+
     let status = last.status.take().expect("a status");
     let month = &status.energy.months[0];
     assert_eq!((month.host.clone(), month.estimated), (Some("host3".into()), false));
@@ -123,7 +129,8 @@ fn a_refused_shutdown_names_its_cause_at_once_in_the_status_and_the_command() {
     let (_, last) = played("machine-refuses-to-shut-down", ("", ""), Duration::from_secs(1_830));
     let status = last.status.take().expect("a status");
     let cause = "(403); it says: permission check failed";
-    assert!(status.holds.iter().any(|hold| hold.sentence.contains(cause)), "{:?}", status.holds);
+    assert!(status.holds.iter().any(|block| block.sentence.contains(cause)), "{:?}", status.holds);
+
     let commands = status.commands.expect("commands");
     let refused = commands.iter().find(|command| command.state == CommandState::Refused);
     assert!(refused.is_some_and(|command| command.sentence.contains(cause)), "{commands:?}");
@@ -151,7 +158,7 @@ impl Drop for Part {
     }
 }
 
-/// `None` if it is not installed, which only CI does not forgive.
+/// Starts a program, which must be installed.
 fn started(command: &mut Command) -> Part {
     let program = command.get_program().to_owned();
     Part(command.spawn().unwrap_or_else(|why| panic!("{program:?}: {why}")))
@@ -169,6 +176,7 @@ fn config(lines: &str) -> Result<Config, Vec<String>> {
     let folder = TempDir::new().expect("a folder");
     write(&folder, "password", PASSWORD, 0o600);
     write(&folder, "wrong", "guess", 0o600);
+
     let pin = "00".repeat(32);
     let text = format!(
         "hosts: {{ host1: {{ url: 'https://127.0.0.1:1', pins: ['{pin}'] }} }}\n\
@@ -224,9 +232,11 @@ async fn redfish_switches_on_a_system_of_sushy() {
     let settings =
         format!("SUSHY_EMULATOR_STATE_DIR = '{state}'\nSUSHY_EMULATOR_AUTH_FILE = '{users}'\n");
     let settings = write(&folder, "sushy.conf", &settings, 0o600);
+
     let mut sushy = Command::new("sushy-emulator");
     sushy.args(["--fake", "--config", &settings, "-i", "127.0.0.1", "-p", &port.to_string()]);
     let _sushy = started(sushy.stdout(Stdio::null()).stderr(Stdio::null()));
+
     let way = |file| {
         format!(
             "{{ redfish: 'http://127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}"
@@ -235,11 +245,13 @@ async fn redfish_switches_on_a_system_of_sushy() {
     let (setup, link) =
         setup(&format!("ways: {{ bmc: {}, guessed: {} }}", way("password"), way("wrong")));
     shows(&link, &setup, "bmc", true).await;
+
     let guessed = switch_on(&link, &setup, "guessed").await;
     assert!(
         matches!(&guessed, Err(RequestResult::Undelivered { sentence }) if sentence.contains("401")),
         "{guessed:?}"
     );
+
     assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
     shows(&link, &setup, "bmc", false).await;
     assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()), "asking twice does no harm");
@@ -265,6 +277,7 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     );
     let board =
         "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02\nmc_enable 0x20\n";
+
     let mut bmc = Command::new("ipmi_sim");
     bmc.args([
         "-n",
@@ -274,16 +287,19 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
         &write(&folder, "board", board, 0o600),
     ]);
     let _bmc = started(bmc.arg("-s").arg(folder.path()).stdout(Stdio::null()));
+
     let way =
         |file| format!("{{ ipmi: '127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}");
     let (setup, link) =
         setup(&format!("ways: {{ bmc: {}, guessed: {} }}", way("password"), way("wrong")));
     shows(&link, &setup, "bmc", true).await;
+
     assert!(matches!(
         switch_on(&link, &setup, "guessed").await,
         Err(RequestResult::Undelivered { .. })
     ));
     assert_eq!(fs::read_to_string(&power).expect("it is there"), "0\n");
+
     assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
     assert_eq!(fs::read_to_string(&power).expect("it is there"), "1\n");
     shows(&link, &setup, "bmc", false).await;
@@ -302,22 +318,24 @@ fn stand_in() -> StandIn {
     const KEPT: [&str; 4] = ["authorization", "referer", "x-api-key", "accept: text"];
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("its address"));
-    let (answer, refusals, heard) = Default::default();
-    let stand_in = StandIn { url, answer, refusals, heard };
+    let stand_in =
+        StandIn { url, answer: Arc::default(), refusals: Arc::default(), heard: Arc::default() };
+
     let answer = stand_in.answer.clone();
     let refusals = stand_in.refusals.clone();
     let heard = stand_in.heard.clone();
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
-            let head = BufReader::new(&stream)
-                .lines()
-                .map_while(Result::ok)
-                .take_while(|line| !line.is_empty());
             let matters =
                 |line: &str| KEPT.iter().any(|header| line.to_lowercase().starts_with(header));
-            let kept: Vec<String> =
-                head.filter(|line| line.contains("HTTP/") || matters(line)).collect();
+            let kept: Vec<String> = BufReader::new(&stream)
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|line| !line.is_empty())
+                .filter(|line| line.contains("HTTP/") || matters(line))
+                .collect();
             let request = kept.join(" ");
+
             let refusals = refusals.lock().unwrap().clone();
             let refusal = refusals.iter().find(|(part, _)| request.contains(part));
             let status = refusal.map_or("200 OK", |(_, status)| status);
@@ -328,6 +346,7 @@ fn stand_in() -> StandIn {
             let _ = stream.write_all(format!("{head}\r\n\r\n{body}").as_bytes());
         }
     });
+
     stand_in
 }
 
@@ -344,8 +363,8 @@ impl StandIn {
 }
 
 fn cut() -> Request {
-    let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
-    Request::Wake { host: "host3".into(), targets: Vec::new(), step: by }
+    let step = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
+    Request::Wake { host: "host3".into(), targets: Vec::new(), step }
 }
 
 /// A cluster that is asked nothing here.
@@ -397,6 +416,7 @@ async fn a_plug_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             way.replace("URL", &plug.url)
         ));
         let backend = WithMachines::new(NoCluster, setup, link);
+
         for (watts, switched) in [
             ("48.5", false),
             ("4", false),
@@ -443,6 +463,7 @@ async fn of_a_power_strip_only_the_named_outlet_is_switched_and_none_that_draws_
         let strip = StandIn::answering(answer);
         let plug = format!("{{ {kind}: '{}', bmc: bmc{outlet} }}", strip.url);
         let (setup, link) = setup(&format!("ways: {{ bmc: {}, plug: {plug} }}", redfish(&bmc.url)));
+
         if outlet.is_empty() {
             assert!(switch_on(&link, &setup, "plug").await.is_err(), "{plug}");
         }
@@ -476,6 +497,7 @@ async fn a_plug_is_on_only_when_its_state_says_so() {
         let plug = StandIn::answering(answer);
         let (setup, link) =
             setup(&format!("ways: {{ plug: {{ {} }} }}", way.replace("URL", &plug.url)));
+
         let said = switch_on(&link, &setup, "plug").await.err().map(|error| error.to_string());
         assert!(
             said.as_ref().map_or(why.is_empty(), |error| !why.is_empty() && error.contains(why)),
@@ -519,8 +541,12 @@ impl MachineLink for SlowBmc {
 
     async fn run(&self, program: Program) -> Result<ProgramOutput, TransportError> {
         self.0.borrow_mut().push(program.words.join(" "));
-        let (output, complaint) = Default::default();
-        SlowBmc::answers(program.limit, ProgramOutput { code: Some(0), output, complaint })
+        let output = ProgramOutput {
+            code: Some(0),
+            output: Default::default(),
+            complaint: Default::default(),
+        };
+        SlowBmc::answers(program.limit, output)
     }
 }
 
@@ -530,6 +556,7 @@ async fn a_slow_bmc_is_waited_for_and_ipmitool_gets_the_options_of_its_owner() {
     let web = redfish("http://127.0.0.1:1");
     let (setup, _) = setup(&format!("ways: {{ web: {web}, lan: {ipmi} }}"));
     let bmc = SlowBmc::default();
+
     for way in ["web", "lan"] {
         assert_eq!(switch_on(&bmc, &setup, way).await, Ok(()), "{way}");
     }
@@ -554,8 +581,10 @@ async fn redfish_follows_a_redirect_only_to_its_own_server() {
     let away = way("/redfish/v1/Systems/2/");
     let circle = way("/redfish/v1/Systems/3");
     let (setup, link) = setup(&format!("ways: {{ own: {own}, away: {away}, circle: {circle} }}"));
+
     assert_eq!(switch_on(&link, &setup, "own").await, Ok(()));
     assert!(bmc.has_heard("POST /redfish/v1/Systems/1/Reset/ "));
+
     for name in ["away", "circle"] {
         assert!(read(&link, &setup, name).await.expect_err(name).contains("redirects elsewhere"));
     }
@@ -571,20 +600,24 @@ async fn a_certificate_that_is_refused_is_refused_with_its_real_cause() {
                      openssl req -newkey rsa:2048 -nodes -subj /CN=bmc -keyout key -out request && \
                      { test -s cert || openssl x509 -req -in request -signkey key -out cert; }";
     let short = "openssl req -x509 -newkey rsa:1024 -nodes -subj /CN=bmc -keyout key -out cert";
+
     for (make, cause) in [(version_1, "X.509 version 1"), (short, "shorter than 2048 bits")] {
         let serve = "exec openssl s_server -accept 127.0.0.1:0 -www -cert cert -key key \
                      -cipher DEFAULT:@SECLEVEL=0";
         let mut server = Command::new("sh");
         server.args(["-c", &format!("{make} && {serve}")]).current_dir(folder.path());
         let mut server = started(server.stdout(Stdio::piped()).stderr(Stdio::null()));
-        let mut lines = BufReader::new(server.0.stdout.as_mut().expect("piped")).lines();
-        let url =
-            lines.find_map(|line| Some(format!("https://{}", line.ok()?.strip_prefix("ACCEPT ")?)));
-        let way = redfish(&url.expect("it listens"));
+        let url = BufReader::new(server.0.stdout.as_mut().expect("piped"))
+            .lines()
+            .find_map(|line| Some(format!("https://{}", line.ok()?.strip_prefix("ACCEPT ")?)))
+            .expect("it listens");
+        let way = redfish(&url);
+
         let refusal = async |way: &str| {
             let (setup, link) = setup(&format!("ways: {{ bmc: {way} }}"));
             read(&link, &setup, "bmc").await.expect_err("it cannot be verified")
         };
+
         let unpinned = refusal(&way).await;
         let line = &unpinned[unpinned.find("pins: [").unwrap_or_else(|| panic!("{unpinned}"))..];
         let pinned = refusal(&way.replacen('{', &format!("{{ {line},"), 1)).await;
@@ -601,6 +634,7 @@ async fn a_signal_sends_its_own_headers_and_no_refusal_repeats_a_secret() {
             headers: {{ X-Api-Key: {{ file: password }}, Accept: text/csv }} }} }}"#,
         source.url
     ));
+
     let signal = &config.expect("valid").signals["jobs"];
     let why = signals::read(signal, jiff::Timestamp::UNIX_EPOCH).await.expect_err("403");
     assert_eq!(why, "the source responds with 403 Forbidden: no … or … is known");
@@ -620,8 +654,10 @@ script: [{ after: 0s, task: { host: backup, kind: verify, for: 1h } }]
     let printed: serde_yaml::Value = serde_yaml::from_str(&home.config).expect("it is YAML");
     let server = &printed["machines"]["backup"];
     let text = |value: &serde_yaml::Value| value.as_str().expect("it is text").to_owned();
-    let (url, pin, token) =
-        (text(&server["pbs"]), text(&server["pins"][0]), text(&server["token"]["id"]));
+    let url = text(&server["pbs"]);
+    let pin = text(&server["pins"][0]);
+    let token = text(&server["token"]["id"]);
+
     let read = async |pins: &str| {
         let config = config(&format!(
             "signals: {{ pbs_tasks: {{ {pins} json: /data,
@@ -632,11 +668,14 @@ script: [{ after: 0s, task: { host: backup, kind: verify, for: 1h } }]
         signals::read(&config.expect("valid").signals["pbs_tasks"], jiff::Timestamp::UNIX_EPOCH)
             .await
     };
+
     let counted = read(&format!("pins: ['{pin}'],")).await;
     assert_eq!(counted, Ok(spot_model::SignalValues::One("1".into())));
+
     let other = read(&format!("pins: ['{}'],", "00".repeat(32))).await.expect_err("another pin");
     assert!(other.contains("not under its `pins`") && other.contains(&pin), "{other}");
     assert!(read("").await.is_err(), "no CA has signed it");
+
     let plain = format!("signals: {{ a: {{ url: 'http://127.0.0.1:1', pins: ['{pin}'] }} }}");
     assert!(config(&plain).expect_err("refused").concat().contains("https://"));
 }
@@ -653,11 +692,13 @@ fn check_warns_of_a_way_that_spot_yaml_does_not_have() {
     let policy = "timezone: UTC\nhosts:\n  host1: { tier: low }\n  \
                   host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { by: [Packet, kvm] } }\n  \
                   host3: { tier: high, wake: { by: 'packet, kvm' } }\n";
+
     let output = spot()
         .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "check"])
         .arg(write(&folder, "home.yaml", policy, 0o600))
         .output()
         .expect("it runs");
+
     let said = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{said}");
     assert!(
@@ -673,11 +714,14 @@ async fn a_way_switches_on_by_a_program() {
     let amt = write(&folder, "amt", "#!/bin/sh\necho \"$1\" >>\"$0.log\"\nexit $1\n", 0o700);
     let way = |code| format!("{{ on: {{ run: [{amt}, '{code}'] }} }}");
     let (setup, link) = setup(&format!("ways: {{ good: {}, bad: {} }}", way(0), way(3)));
+
     assert_eq!(read(&link, &setup, "good").await.map(|reading| reading.off), Ok(None));
     assert_eq!(switch_on(&link, &setup, "good").await, Ok(()));
+
     let sentence = format!("{amt} ended with 3");
     assert_eq!(switch_on(&link, &setup, "bad").await, Err(RequestResult::Refused { sentence }));
     assert_eq!(fs::read_to_string(format!("{amt}.log")).expect("it ran"), "0\n3\n");
+
     let faults = config("ways: { amt: { on: { run: [amt] } } }").expect_err("a relative path");
     assert!(faults[0].contains("wake method `amt`"), "{faults:?}");
 }
@@ -698,6 +742,7 @@ async fn a_program_that_never_reached_its_machine_is_a_refusal_without_its_secre
         setup(&format!("machines: {{ nas: {}, pc: {} }}", machine(&ssh), machine("/nowhere")));
     let backend = WithMachines::new(NoCluster, setup, link);
     let off = async |name: &str| backend.perform(&Request::PowerOff { host: name.into() }).await;
+
     let sentence = format!("{ssh} ended with 255: … Host key verification failed.");
     assert_eq!(off("nas").await, RequestResult::Refused { sentence });
     assert!(matches!(off("pc").await, RequestResult::Refused { .. }));
@@ -719,10 +764,13 @@ async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shel
     };
     let (setup, link) =
         setup(&format!("machines: {{ {}, {}, {} }}", machine(0), machine(1), machine(255)));
+
     let (name, first) = setup.machines.first_key_value().expect("three machines");
     assert_eq!(probe_machine(&link, name, first).await, ProbeResult::Serves(None));
+
     drop(port);
     assert!(matches!(probe_machine(&link, name, first).await, ProbeResult::Silent(_)));
+
     let backend = WithMachines::new(NoCluster, setup, link);
     let off = async |name: &str| backend.perform(&Request::PowerOff { host: name.into() }).await;
     assert_eq!(off("m0").await, RequestResult::Accepted { task: None });
@@ -743,6 +791,7 @@ async fn a_machine_that_answers_and_then_streams_slowly_is_on() {
         stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf").expect("sent");
         stream
     });
+
     let (setup, link) = setup(&format!("machines: {{ nas: {{ url: 'http://{address}/' }} }}"));
     let (name, nas) = setup.machines.first_key_value().expect("a machine");
     assert_eq!(probe_machine(&link, name, nas).await, ProbeResult::Serves(None));
@@ -780,6 +829,7 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
              state: state\nsocket: control.sock\nways: {{ plug: {{ tasmota: '{url}' }} }}\n"
         );
         write(&folder, "token", "11111111-2222-3333-4444-555555555555", 0o600);
+
         let output = spot()
             .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "run"])
             .output()

@@ -54,7 +54,7 @@ policies:
 ";
 
 /// The first character that controls a terminal or reverses the text direction.
-fn obeyed(text: &str) -> Option<char> {
+fn control_character(text: &str) -> Option<char> {
     text.chars()
         .filter(|c| *c != '\n')
         .find(|c| c.is_control() || matches!(*c, '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}'))
@@ -66,6 +66,7 @@ fn page(address: &str, path: &str) -> String {
     stream.set_read_timeout(Some(LIMIT)).expect("a limit");
     let request = format!("GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).expect("sent");
+
     let mut answer = Vec::new();
     stream.read_to_end(&mut answer).expect("answered");
     let answer = String::from_utf8(answer).expect("UTF-8");
@@ -85,9 +86,10 @@ fn names_are_escaped_in_terminal_page_log_and_metrics() {
 
     let mut shown = 0;
     let mut check = |what: &str, text: &str| {
-        assert_eq!(obeyed(text), None, "{what}: {text:?}");
+        assert_eq!(control_character(text), None, "{what}: {text:?}");
         shown += usize::from(text.contains("2J"));
     };
+
     for arguments in [
         &["status"][..],
         &["plan"],
@@ -109,14 +111,17 @@ fn names_are_escaped_in_terminal_page_log_and_metrics() {
     ] {
         check(&arguments.join(" "), &home.run(arguments).1);
     }
+
     let bundle = home.read("bundle.json");
     check("the bundle", &bundle);
     assert!(bundle.contains("guest-1") && !bundle.contains("onload"), "{bundle}");
+
     for path in ["/", "/host/host2", "/history", "/metrics"] {
         let text = page(&address, path);
         check(path, &text);
         assert!(path == "/metrics" || !text.contains("<b onload"), "{path}: {text}");
     }
+
     while let Ok(line) = service.lines.try_recv() {
         service.seen.push(line);
     }

@@ -35,11 +35,14 @@ impl Server {
             .args(arguments)
             .stdout(post)
             .stderr(Stdio::piped())
-            .spawn();
-        let mut server = Server { child: child.expect("it starts"), port };
+            .spawn()
+            .expect("it starts");
+        let mut server = Server { child, port };
+
         let mut log = BufReader::new(server.child.stderr.take().expect("piped")).lines();
         let ready = log.any(|line| line.is_ok_and(|line| line.contains("is listening")));
         assert!(ready, "it ended before it listened");
+
         // Reads the remaining output, so that the server never blocks.
         std::thread::spawn(move || log.for_each(drop));
         server
@@ -73,6 +76,7 @@ fn notify_by(folder: &Path, channel: &str, trusted: &str) -> String {
          socket: spot.sock\nwake_only: [\"127.0.0.1:9\"]\nnotices:\n  - {channel}\n"
     );
     fs::write(folder.join("spot.yaml"), config).expect("written");
+
     let output = spot()
         .current_dir(folder)
         .env("SSL_CERT_FILE", trusted)
@@ -84,7 +88,7 @@ fn notify_by(folder: &Path, channel: &str, trusted: &str) -> String {
     String::from_utf8_lossy(&said).trim().to_owned()
 }
 
-fn papers(folder: &TempDir, name: &str) {
+fn write_certificate(folder: &TempDir, name: &str) {
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("a certificate");
     let path = folder.path();
     fs::write(path.join(format!("{name}.pem")), made.cert.pem()).expect("written");
@@ -102,6 +106,7 @@ fn a_webhook_over_plain_http_needs_no_ca() {
         BufReader::new(&peer).read_until(b'}', &mut Vec::new()).expect("a request");
         peer.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").expect("it waits");
     });
+
     assert_eq!(notify_by(folder.path(), &webhook, "/dev/null"), "webhook: sent");
 }
 
@@ -110,8 +115,9 @@ fn a_webhook_over_plain_http_needs_no_ca() {
 fn a_real_mail_server_accepts_the_mail_and_is_verified() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path();
-    papers(&folder, "own");
-    papers(&folder, "strange");
+    write_certificate(&folder, "own");
+    write_certificate(&folder, "strange");
+
     for (tls, arguments) in [
         ("none", &[][..]),
         ("starttls", &["--tlscert", "own.pem", "--tlskey", "own.key"]),
@@ -126,6 +132,7 @@ fn a_real_mail_server_accepts_the_mail_and_is_verified() {
             );
             assert_eq!(fs::read_to_string(path.join("post")).expect("there"), "", "{tls}");
         }
+
         assert_eq!(notify_output(path, server.port, tls, "own.pem"), "mail: sent", "{tls}");
         let post = fs::read_to_string(path.join("post")).expect("there");
         for line in ["Subject: cluster: test notification", "To: ada@example.org"] {

@@ -29,9 +29,13 @@ fn lines(story: &str, words: &str) -> Vec<(u64, String)> {
     let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
     let story = reading.story.expect("valid");
     let (recording, _) = block_on_local(record_beside(&story, &Rc::new(ClosePace)));
-    let lines = recording.lines.into_iter();
-    let lines = lines.filter(|line| line.what.contains(words));
-    lines.map(|line| (line.at.as_secs() / 60, line.what)).collect()
+
+    recording
+        .lines
+        .into_iter()
+        .filter(|line| line.what.contains(words))
+        .map(|line| (line.at.as_secs() / 60, line.what))
+        .collect()
 }
 
 #[test]
@@ -82,7 +86,7 @@ fn a_stopped_guest_is_no_news_on_another_host() {
 #[test]
 fn each_stop_of_a_guest_is_told_once_and_is_never_over() {
     let sent = lines("a-guest-that-is-shut-down-is-told-once", ") guest 160 was shut down");
-    let days = Vec::from_iter(sent.iter().map(|(minute, _)| minute / (24 * 60)));
+    let days: Vec<_> = sent.iter().map(|(minute, _)| minute / (24 * 60)).collect();
     assert_eq!(days, [0, 2], "{sent:?}");
     assert!(sent.iter().all(|(_, what)| what.starts_with("(remark)")), "{sent:?}");
 }

@@ -96,6 +96,7 @@ fn mutated(corpus: Vec<Vec<u8>>) -> impl Strategy<Value = Vec<u8>> {
     let edit = (any::<prop::sample::Index>(), 0usize..60, insert);
     let whole = (0..corpus.len(), prop::collection::vec(edit, 0..4));
     let corpus = Arc::new(corpus);
+
     whole.prop_map(move |(which, edits)| {
         let mut bytes = corpus[which].clone();
         for (at, length, insert) in edits {
@@ -188,6 +189,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
     let path = folder.path().join("journal.db");
     let mut store =
         spot_service::journal::Journal::open(&path, "home", "test").expect("a new journal");
+
     let text = corpus(&["fuzz/corpus/rows"]).remove(0);
     let text = String::from_utf8(text).expect("rows are text");
     let entries: Vec<spot_planner::ledger::Entry> =
@@ -201,6 +203,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
         let _unfit = store.record(now, std::slice::from_ref(entry));
     }
     drop(store);
+
     let whole = std::fs::read(&path).expect("the journal");
     let mut random = fastrand::Rng::with_seed(1);
     let mut opened = 0;
@@ -216,6 +219,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
             Err(fault) => assert!(!fault.sentence().is_empty() && !fault.remedy().is_empty()),
         }
     }
+
     assert!(opened < 300, "some damage is found");
 }
 
@@ -283,6 +287,7 @@ fn checked_within(memory_kib: u32, name: &str, text: &str) -> Option<i32> {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("a.yaml");
     std::fs::write(&file, text).expect("written");
+
     let output = std::process::Command::new("sh")
         .args(["-c", &format!("ulimit -d {memory_kib} && exec \"$0\" check \"$1\"")])
         .args([env!("CARGO_BIN_EXE_spot").as_ref(), file.as_os_str()])
@@ -309,6 +314,7 @@ fn no_file_needs_more_than_64_mib() {
             format!("{c}: &{c} [{}]\n", vec![format!("*{before}"); 9].join(", "))
         })
         .collect();
+
     for (name, text) in [
         ("ten megabytes", "a: b\n".repeat(2 * MIB)),
         ("an alias bomb", format!("a: &a [x, x, x, x, x, x, x, x, x]\n{bomb}")),
@@ -329,6 +335,7 @@ fn no_file_needs_more_than_64_mib() {
     ] {
         assert_eq!(checked_within(MEMORY_KIB, name, &text), Some(1), "{name}");
     }
+
     // The limit works: with a hundredth of it, the program cannot start.
     assert_ne!(checked_within(MEMORY_KIB / 100, "little", "a: b"), Some(1));
 }

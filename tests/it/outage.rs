@@ -30,8 +30,7 @@ const QUICK: &str = "POLLFREQ 1\nPOLLFREQALERT 1\nFINALDELAY 0\n";
 
 /// The blocks of the manual that are a file of this name.
 fn blocks(name: &str) -> Vec<&'static str> {
-    let blocks = MANUAL.split("```").filter_map(|block| block.strip_prefix(name));
-    blocks.filter_map(|block| block.strip_prefix('\n')).collect()
+    MANUAL.split("```").filter_map(|block| block.strip_prefix(name)?.strip_prefix('\n')).collect()
 }
 
 /// NUT's files, in a folder of their own.
@@ -46,21 +45,26 @@ impl Ups {
         let ups = Ups { folder: tempfile::tempdir().expect("a folder"), at };
         let folder = ups.folder.path();
         fs::set_permissions(folder, fs::Permissions::from_mode(0o777)).expect("it is ours");
+
         let driver = blocks("ups.conf")[0].replace("usbhid-ups", "dummy-ups");
         ups.write("ups.conf", &driver.replace("auto", "ups.dev"));
         let listen = format!("127.0.0.1 {}", at.port());
         ups.write("upsd.conf", &blocks("upsd.conf")[0].replace("192.168.1.11 3493", &listen));
         let setter = "[setter]\npassword = set\nactions = SET\n";
         ups.write("upsd.users", &format!("{}{setter}", blocks("upsd.users")[0]));
+
         for (host, lines) in ["host1", "host2"].into_iter().zip(blocks("upsmon.conf")) {
             let command = format!("echo {host} >> {}/shut-down", folder.display());
-            let lines = ups.here(lines).replace("/sbin/shutdown -h +0", &command);
-            let lines = lines.replace("/etc/killpower", &format!("{}/killpower", folder.display()));
+            let lines = ups
+                .here(lines)
+                .replace("/sbin/shutdown -h +0", &command)
+                .replace("/etc/killpower", &format!("{}/killpower", folder.display()));
             let commands: Vec<&str> = lines.lines().filter(|line| line.contains("CMD")).collect();
             assert_eq!(commands, [format!("SHUTDOWNCMD \"{command}\"")], "nothing else may run");
             fs::create_dir(folder.join(host)).expect("made");
             ups.write(&format!("{host}/upsmon.conf"), &(lines + QUICK));
         }
+
         let pin = ["AB"; 32].join(":");
         let config = format!(
             "hosts: {{ host1: {{ url: 'https://{at}', pins: ['{pin}'] }} }}\nhere: host1\n\
@@ -103,9 +107,11 @@ impl Ups {
     }
 
     fn set(&self, server: &mut Running, variable: &str, value: &str) {
-        let mut upsrw = Command::new("upsrw");
-        upsrw.args(["-s", &format!("{variable}={value}"), "-u", "setter", "-p", "set"]);
-        let set = upsrw.arg(format!("ups@{}", self.at)).output().expect("it runs");
+        let set = Command::new("upsrw")
+            .args(["-s", &format!("{variable}={value}"), "-u", "setter", "-p", "set"])
+            .arg(format!("ups@{}", self.at))
+            .output()
+            .expect("it runs");
         assert!(set.status.success(), "{set:?}");
         server.says(&format!("Set variable: setter@127.0.0.1 set {variable}"));
     }
@@ -114,14 +120,15 @@ impl Ups {
     fn signals(&self, charge: u8) -> String {
         let config = Config::read_without_secrets(self.folder.path().join("spot.yaml"));
         let signals = config.expect("the lines are valid").signals;
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.expect("a runtime");
+        let runtime =
+            tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
         let read = |name: &str| match runtime
             .block_on(spot_io::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
         {
             Ok(SignalValues::One(value)) => Some(value),
             Ok(SignalValues::List(_)) | Err(_) => None,
         };
+
         let both =
             || read("charge").filter(|value| *value == charge.to_string()).zip(read("mains"));
         let (charge, mains) = (0..10_000).find_map(|_| both()).expect("the charge arrives");
@@ -184,9 +191,11 @@ fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
         ups.set(server, "battery.charge", &charge.to_string());
         format!("signal: {}", ups.signals(charge))
     };
+
     // Before `upsmon` starts: that of NUT 2.8.0 never shuts down once it has seen a calibration.
     happens("09:00", &state(&mut server, "OB CAL DISCHRG", 90));
     happens("09:30", &state(&mut server, "OL CHRG", 99));
+
     let mut monitors = ["host1", "host2"].map(|host| {
         let upsmon = ups.start("upsmon", host, &["-F", "-p"]);
         server.says("logged into UPS");
@@ -204,12 +213,14 @@ fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
     }
     assert_eq!(ups.shut_down(), "host2\nhost1\n");
     assert!(ups.folder.path().join("killpower").exists(), "the UPS is to cut its outlets");
+
     happens("10:40", "press: host2");
     happens("10:41", "press: host1");
     happens("10:41", "service_down: 52m");
     for host in ["host1", "host2", "host3"] {
         happens("10:48", &format!("cut: {host}"));
     }
+
     // The forced shutdown goes on even if the mains return now, and `spot` wakes nothing into it.
     assert_eq!(state(&mut server, "OL CHRG", 9), "signal: { mains: battery, charge: 9 }");
 
@@ -224,6 +235,7 @@ fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
     let text = STORY.replace("FIRST", &first).replace("EVENTS", &events.join("\n"));
     let reading = Story::read(&PolicyFile { name: "outage.yaml".into(), text }, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
+
     let record = block_on_local(record(&story));
     for verdict in judge(&story, &record) {
         assert!(verdict.mismatches.is_empty(), "{}: {:?}", verdict.expected, verdict.mismatches);

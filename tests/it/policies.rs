@@ -53,9 +53,11 @@ fn every_example_policy_matches_and_references_the_schema() {
             let faults: Vec<String> =
                 validator.iter_errors(&found).map(|fault| fault.to_string()).collect();
             assert_eq!(faults, [""; 0], "{}", file.name);
+
             let first = file.text.lines().next().expect("it has a first line");
-            let named = first.strip_prefix("# yaml-language-server: $schema=");
-            let named = named.unwrap_or_else(|| panic!("{} names no schema", file.name));
+            let named = first
+                .strip_prefix("# yaml-language-server: $schema=")
+                .unwrap_or_else(|| panic!("{} names no schema", file.name));
             let beside = Path::new(&file.name).parent().expect("it lies in a folder").join(named);
             assert!(beside.exists(), "{} names {named}, which is not there", file.name);
         }
@@ -88,16 +90,22 @@ fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
                 (name, u32::try_from(host["votes"].as_u64().expect("votes")).expect("a few"))
             })
             .collect();
-        let machines = world["machines"].as_array().into_iter().flatten();
-        let machines: Vec<HostName> =
-            machines.map(|machine| machine["name"].as_str().expect("a name").into()).collect();
+
+        let machines: Vec<HostName> = world["machines"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(|machine| machine["name"].as_str().expect("a name").into())
+            .collect();
         let mut names: Vec<&HostName> = votes.keys().chain(&machines).collect();
         names.sort();
         assert_eq!(names, policy.hosts().keys().collect::<Vec<_>>(), "{policies}");
+
         let device = world["qdevice"]["votes"].as_u64().unwrap_or(0);
         let storages = world["storages"].as_array().expect("it has storages");
         let even = votes.values().all(|votes| *votes == 1);
         assert!(even || storages.iter().all(|storage| storage["shared"] != true), "{policies}");
+
         let votes = Votes { hosts: votes, device: u32::try_from(device).expect("a few") };
         let now = "2026-11-28T12:00:00Z".parse().expect("an instant");
         // With one vote each, hosts that cannot be off together take turns.
@@ -115,6 +123,7 @@ fn the_demo_names_the_rules_that_match_none_of_its_guests() {
                   - { match: { name: router }, pinned: true }\n\
                   - { match: { name: plex }, otherwise: shutdown }\n";
     std::fs::write(folder.path().join("home.yaml"), policy).expect("written");
+
     let mut demo = spot();
     demo.env("TMPDIR", folder.path()).args(["demo", "--policies"]).arg(folder.path());
     let line = spot_testkit::running::Running::start(&mut demo).says("No guest");
@@ -131,10 +140,12 @@ fn every_example_runs_in_the_demo_without_a_violation() {
             .args(["--world".as_ref(), below_root(world).as_os_str()])
             .output()
             .expect("it runs");
+
         let said = String::from_utf8_lossy(&output.stdout);
         let complaint = String::from_utf8_lossy(&output.stderr);
         let last = said.lines().last().unwrap_or_default();
         assert!(output.status.success(), "{policies}: {complaint}{last}");
+
         let summary: serde_json::Value = serde_json::from_str(last).expect("the summary is JSON");
         assert_eq!(
             summary["summary"]["promises_broken"],

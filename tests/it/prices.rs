@@ -18,19 +18,19 @@ const MANUAL: &str = include_str!("../../docs/prices.md");
 const NOW: &str = "2027-01-04T22:40:00Z";
 
 /// What a stand-in was asked.
-struct Asked {
+struct Request {
     head: String,
     body: Value,
 }
 
-impl Asked {
+impl Request {
     fn is_post_with_token(&self) -> bool {
         let lines = ["post /", "authorization: bearer a-token", "content-type: application/json"];
         lines.iter().all(|line| self.head.to_lowercase().contains(line))
     }
 }
 
-fn stand_in(answer: impl Fn(&Asked) -> (u16, Value) + Send + 'static) -> SocketAddr {
+fn stand_in(answer: impl Fn(&Request) -> (u16, Value) + Send + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let at = listener.local_addr().expect("it is bound");
     std::thread::spawn(move || {
@@ -38,10 +38,14 @@ fn stand_in(answer: impl Fn(&Asked) -> (u16, Value) + Send + 'static) -> SocketA
             let mut reader = BufReader::new(&stream);
             let mut head = String::new();
             while reader.read_line(&mut head).expect("a line") > 2 {}
-            let length = head.split("content-length: ").nth(1).and_then(|rest| rest.lines().next());
-            let length = length.map_or(0, |length| length.parse().expect("a number"));
+            let length = head
+                .split("content-length: ")
+                .nth(1)
+                .and_then(|rest| rest.lines().next())
+                .map_or(0, |length| length.parse().expect("a number"));
             let body = serde_json::from_reader(reader.take(length)).unwrap_or_default();
-            let (status, body) = answer(&Asked { head, body });
+
+            let (status, body) = answer(&Request { head, body });
             write!(stream, "HTTP/1.1 {status} \r\nconnection: close\r\n\r\n{body}").expect("sent");
         }
     });
@@ -51,8 +55,11 @@ fn stand_in(answer: impl Fn(&Asked) -> (u16, Value) + Send + 'static) -> SocketA
 /// The lines under a heading of the manual, with the stand-in as their server.
 fn lines(heading: &str, server: SocketAddr) -> String {
     let (_, section) = MANUAL.split_once(&format!("\n## {heading}\n")).expect("the heading");
-    let lines = section.split("```").nth(1).and_then(|block| block.strip_prefix("yaml\n"));
-    let lines = lines.expect("a block of YAML");
+    let lines = section
+        .split("```")
+        .nth(1)
+        .and_then(|block| block.strip_prefix("yaml\n"))
+        .expect("a block of YAML");
     let url = lines.split('"').nth(1).expect("a URL");
     let origin: Vec<&str> = url.split('/').take(3).collect();
     lines.replace(&origin.join("/"), &format!("http://{server}"))
@@ -66,6 +73,7 @@ fn home(lines: &str) -> TempDir {
         fs::write(&path, "a-token").expect("written");
         fs::set_permissions(path, fs::Permissions::from_mode(0o600)).expect("it is ours");
     }
+
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let host = listener.local_addr().expect("it is bound");
     let pin = ["AB"; 32].join(":");
@@ -85,16 +93,19 @@ fn read(heading: &str, server: SocketAddr) -> Result<String, String> {
     let home = home(&lines(heading, server));
     let config = Config::read(home.path().join("spot.yaml")).expect("the lines are valid");
     let source = config.signals.values().next().expect("one signal");
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let read = spot_io::signals::read(source, NOW.parse().expect("an instant"));
     let SignalValues::List(list) = runtime.expect("a runtime").block_on(read)? else {
         panic!("no list")
     };
+
     let clock = |at: Timestamp| at.strftime("%H:%M").to_string();
-    let said = list
+    let periods: Vec<_> = list
         .iter()
-        .map(|span| format!("{}-{} {}", clock(span.from), clock(span.until), span.value));
-    Ok(said.collect::<Vec<_>>().join(", "))
+        .map(|span| format!("{}-{} {}", clock(span.from), clock(span.until), span.value))
+        .collect();
+    Ok(periods.join(", "))
 }
 
 fn tibber(today: Value, tomorrow: Value) -> Value {
@@ -171,6 +182,7 @@ fn the_lines_of_each_provider_give_its_periods() {
             "07:00-07:15 0, 07:15-07:30 -41.5",
         ),
     ];
+
     // The one that is asked for each day has a test of its own.
     assert_eq!(MANUAL.matches("```yaml").count(), rows.len() + 1);
     for (heading, body, periods) in rows {
@@ -181,13 +193,14 @@ fn the_lines_of_each_provider_give_its_periods() {
 
 #[test]
 fn tibber_is_sent_a_query_and_its_refusal_is_told() {
-    let server = stand_in(|asked| {
-        let query = asked.body["query"].as_str().unwrap_or_default();
-        assert!(asked.is_post_with_token(), "{}", asked.head);
+    let server = stand_in(|request| {
+        let query = request.body["query"].as_str().unwrap_or_default();
+        assert!(request.is_post_with_token(), "{}", request.head);
         assert_eq!(query.matches('{').count(), query.matches('}').count());
         assert!(query.contains("tomorrow { startsAt total }"), "{query}");
         (200, json!({"data": null, "errors": [{"message": "invalid token"}]}))
     });
+
     let why = read("Tibber", server).expect_err("there is no list");
     assert!(why.ends_with("the source says: invalid token"), "{why}");
 }
@@ -208,8 +221,8 @@ fn home_assistant_is_asked_for_today_and_for_tomorrow() {
         ((500, Value::Null), "22:45-23:00 0.6124"),
     ] {
         let today = today.clone();
-        let server = stand_in(move |asked| match asked.body["date"].as_str() {
-            Some("2027-01-04") if asked.is_post_with_token() => today.clone(),
+        let server = stand_in(move |request| match request.body["date"].as_str() {
+            Some("2027-01-04") if request.is_post_with_token() => today.clone(),
             Some("2027-01-05") => tomorrow.clone(),
             _ => (400, Value::Null),
         });
@@ -247,13 +260,15 @@ fn doctor_shows_a_list_and_reports_one_that_is_over() {
         let entry = |(index, total): (i64, f64)| json!({"startsAt": now + (first_hour + 2 * index).hours(), "total": total});
         let body = tibber((0..).zip([0.3, 0.1, 0.4]).map(entry).collect(), json!([]));
         let home = home(&lines("Tibber", stand_in(move |_| (200, body.clone()))));
+
         let mut doctor = spot();
         doctor.current_dir(home.path()).args(["--config", "spot.yaml", "doctor", "--json"]);
         let found: Value =
             serde_json::from_slice(&doctor.output().expect("it runs").stdout).expect("JSON");
-        let mut checks = found["checks"].as_array().expect("a list").iter();
-        let check =
-            checks.find(|check| check["sentence"].as_str().is_some_and(|text| text.contains(said)));
+        let checks = found["checks"].as_array().expect("a list");
+        let check = checks
+            .iter()
+            .find(|check| check["sentence"].as_str().is_some_and(|text| text.contains(said)));
         assert_eq!(check.map(|check| &check["state"]), Some(&json!(state)), "{found:#}");
     }
 }

@@ -127,6 +127,7 @@ fn home(version: &str, votes: &str, more: &str) -> String {
             votes[number - 1]
         )
     };
+
     let rest = fs::read_to_string(folder().join("home.yaml")).expect("the recorded home");
     let hosts = host(1) + &host(2) + &host(3);
     format!("cluster: realtest\nhosts:\n{hosts}{rest}{more}")
@@ -148,6 +149,7 @@ fn world_for(version: &str, situation: &str) -> World {
         "votes-3-1-1" | "report-votes-3-1-1" | "no-quorum" | "cold-start-pve1-alone" => "3/1/1",
         _ => "1/1/1",
     };
+
     let mut file = home(version, votes, more);
     if situation == "wakeonlan" {
         file = file.replace("mac: '52:54:00:00:00:02'", "mac: '52:54:00:00:00:02', wakeonlan: ''");
@@ -162,11 +164,13 @@ fn world_for(version: &str, situation: &str) -> World {
         pass(&mut world, 19);
         return world;
     }
+
     let mut world = World::read(&file).expect("the recorded home");
     pass(&mut world, 30);
     for event in events_for(situation) {
         apply_event(&mut world, event);
     }
+
     let settle = match situation {
         "host3-off-1min" | "report-votes-1-1-1-host-down" | "migration-to-offline-host" => 60,
         "host3-off-6min" | "host3-booting-after-6min" => 360,
@@ -236,8 +240,13 @@ fn text<'a>(value: &'a Value, key: &str) -> &'a str {
 
 fn params(request: &Value, key: &str) -> Vec<(String, String)> {
     let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let fields = request.get(key).and_then(Value::as_object);
-    fields.into_iter().flatten().map(|(name, value)| (name.clone(), plain(value))).collect()
+    request
+        .get(key)
+        .and_then(Value::as_object)
+        .into_iter()
+        .flatten()
+        .map(|(name, value)| (name.clone(), plain(value)))
+        .collect()
 }
 
 /// The `Authorization` header of a recorded request.
@@ -298,29 +307,33 @@ impl Run {
         if text(exchange, "note").contains("the role on / taken away") {
             return;
         }
+
         self.follow(text(exchange, "note"));
         // The recording leaves out that the guest was moved back before this.
         if self.label.ends_with("paused-guest") && path.ends_with("/resume") {
             apply_event(&mut self.world, Event::MoveGuest { guest: Vmid(103), to: "pve1".into() });
         }
+
         let Some(path) = self.translated(path) else {
             return;
         };
         self.wait_for(exchange, &path);
+
         let asked = match text(exchange, "asked") {
             "" => self.seen_from.clone(),
             asked => HostName::from(asked),
         };
-        let asking = ApiRequest {
+        let api_request = ApiRequest {
             method: method.to_owned(),
             path,
             query: params(request, "query"),
             form: [params(request, "form"), params(request, "json")].concat(),
             authorization: header(exchange),
         };
-        let given = answer(&mut self.world, &asked, &asking);
-        self.compare(&here, exchange, &given);
-        let quick = given.takes.min(Duration::from_secs(40));
+
+        let response = answer(&mut self.world, &asked, &api_request);
+        self.compare(&here, exchange, &response);
+        let quick = response.takes.min(Duration::from_secs(40));
         self.world.advance_to(self.world.now() + quick);
     }
 
@@ -340,15 +353,15 @@ impl Run {
 
     /// Sends a request that the recording made before its first exchange.
     fn ask_for(&mut self, path: &str, form: &[(&str, &str)]) -> String {
-        let asking = ApiRequest {
+        let request = ApiRequest {
             method: "POST".into(),
             path: path.into(),
             query: Vec::new(),
             form: form.iter().map(|(k, v)| ((*k).into(), (*v).into())).collect(),
             authorization: Some("PVEAPIToken=root@pam!full=s".into()),
         };
-        let given = answer(&mut self.world, &self.seen_from, &asking);
-        let body: Value = serde_json::from_slice(&given.body).expect("an answer");
+        let response = answer(&mut self.world, &self.seen_from, &request);
+        let body: Value = serde_json::from_slice(&response.body).expect("an answer");
         text(&body, "data").to_owned()
     }
 
@@ -362,6 +375,7 @@ impl Run {
             Some(end) => rest.split_at(end),
             None => (rest, ""),
         };
+
         let known = self.upids.get(upid).cloned();
         let invented = upid == "UPID:junk" || upid.contains(":66666666:");
         known
@@ -387,14 +401,18 @@ impl Run {
         } else if path == "/cluster/resources" && !self.label.contains("-host3-") {
             pass(&mut self.world, 2);
         }
+
         self.wait_for_host_state(exchange, path);
         self.world.advance_to(self.world.now() + Duration::from_millis(200));
     }
 
     /// Waits for the next recorded state of pve3: only the order matters, not the time.
     fn wait_for_host_state(&mut self, exchange: &Value, path: &str) {
-        let mut listed = exchange["body"]["data"].as_array().into_iter().flatten();
-        let pve3 = listed.rfind(|entry| entry["id"] == "node/pve3");
+        let pve3 = exchange["body"]["data"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .rfind(|entry| entry["id"] == "node/pve3");
         if self.label.contains("-host3-")
             && let Some(entry) = pve3
         {
@@ -410,6 +428,7 @@ impl Run {
             }
             return;
         }
+
         let Some(rest) = path.strip_prefix("/nodes/pve3/") else {
             return;
         };
@@ -420,6 +439,7 @@ impl Run {
             (Some(200), _) if rest != "wakeonlan" => ApiState::Answers,
             _ => return,
         };
+
         for _ in 0..300 {
             if self.world.api_state(&"pve3".into()) == wanted {
                 return;
@@ -428,28 +448,30 @@ impl Run {
         }
     }
 
-    fn compare(&mut self, here: &str, exchange: &Value, given: &spot_sim::ApiResponse) {
+    fn compare(&mut self, here: &str, exchange: &Value, response: &spot_sim::ApiResponse) {
         let status = exchange["status"].as_u64().unwrap_or(0);
         let mut differ = |what: String| self.differences.push(format!("{here}: {what}"));
-        if u64::from(given.status) != status || given.reason != text(exchange, "reason") {
+        if u64::from(response.status) != status || response.reason != text(exchange, "reason") {
             differ(format!(
                 "says {} {}, recorded {status} {}",
-                given.status,
-                given.reason,
+                response.status,
+                response.reason,
                 text(exchange, "reason")
             ));
             return;
         }
+
         let headers = &exchange["headers"];
         let recorded = headers.get("content-type").and_then(Value::as_str);
-        if recorded.is_some() != given.content_type.is_some() {
-            differ(format!("content type {:?}, recorded {recorded:?}", given.content_type));
+        if recorded.is_some() != response.content_type.is_some() {
+            differ(format!("content type {:?}, recorded {recorded:?}", response.content_type));
         }
-        if given.closes() && text(headers, "connection") != "close" {
+        if response.closes() && text(headers, "connection") != "close" {
             differ("closes the connection, recorded open".into());
         }
+
         let own: Value =
-            serde_json::from_slice(&given.body).unwrap_or(Value::String(String::new()));
+            serde_json::from_slice(&response.body).unwrap_or(Value::String(String::new()));
         let mut found = Vec::new();
         let recorded = aside(&exchange["body"], self.subjects);
         let own = aside(&own, self.subjects);
@@ -458,12 +480,14 @@ impl Run {
         if ["(same text)", "(the report)"].contains(&text(&recorded, "data")) {
             return;
         }
+
         if here.contains("/report ") {
             compare_report(text(&recorded, "data"), text(&own, "data"), &mut found);
         } else {
             compare("", "", &recorded, &own, &mut found);
         }
         found.into_iter().for_each(differ);
+
         if let (Some(recorded), Some(own)) =
             (exchange["body"]["data"].as_str(), own["data"].as_str())
             && recorded.starts_with("UPID:")
@@ -479,6 +503,7 @@ fn aside(body: &Value, subjects: &[u64]) -> Value {
     let Some(list) = body.get_mut("data").and_then(Value::as_array_mut) else {
         return body;
     };
+
     for entry in list.iter_mut().filter_map(Value::as_object_mut) {
         let other =
             entry.get("vmid").and_then(Value::as_u64).is_some_and(|v| !subjects.contains(&v));
@@ -534,6 +559,7 @@ fn compare(at: &str, key: &str, recorded: &Value, own: &Value, out: &mut Vec<Str
         out.push(format!("{at} is a {}, recorded a {}", kind(own), kind(recorded)));
         return;
     }
+
     match (recorded, own) {
         // The HA manager's results have random names.
         (Value::Object(_), Value::Object(_)) if key == "results" => {}
@@ -547,8 +573,8 @@ fn compare(at: &str, key: &str, recorded: &Value, own: &Value, out: &mut Vec<Str
                 }
             }
             // The recorded container has no network card.
-            let news = |name: &&String| !recorded.contains_key(*name) && *name != "net0";
-            for name in own.keys().filter(news) {
+            let is_unrecorded = |name: &&String| !recorded.contains_key(*name) && *name != "net0";
+            for name in own.keys().filter(is_unrecorded) {
                 out.push(format!("{at} has `{name}`, not recorded"));
             }
         }
@@ -591,6 +617,7 @@ fn compare_lists(at: &str, recorded: &[Value], own: &[Value], out: &mut Vec<Stri
         }
         return;
     }
+
     if recorded.iter().any(|value| value.get("n").is_some()) {
         let last = |lines: &[Value]| lines.last().map(|line| text(line, "t").to_owned());
         if last(recorded).is_some_and(|line| line.starts_with("TASK"))
@@ -603,6 +630,7 @@ fn compare_lists(at: &str, recorded: &[Value], own: &[Value], out: &mut Vec<Stri
     if at.ends_with(".loadavg") || at.ends_with("allowed-tags") {
         return;
     }
+
     for value in recorded {
         match identity(value) {
             None => {
@@ -619,6 +647,7 @@ fn compare_lists(at: &str, recorded: &[Value], own: &[Value], out: &mut Vec<Stri
             }
         }
     }
+
     // The recorded list of services was shortened.
     for value in own.iter().filter(|value| value.get("service").is_none()) {
         let name = identity(value);
@@ -640,15 +669,20 @@ fn compare_report(recorded: &str, own: &str, out: &mut Vec<String>) {
         let from = text.find("# pvecm nodes").unwrap_or(0);
         let to = text[from..].find("# ha-manager status").map_or(text.len(), |end| from + end);
         let varies = ["Date:", "Ring ID:", "Config Version:", "  config_version:"];
-        let fixed = |line: &&str| !varies.iter().any(|start| line.starts_with(start));
-        text[from..to].lines().filter(fixed).map(str::to_owned).collect()
+        text[from..to]
+            .lines()
+            .filter(|line| !varies.iter().any(|start| line.starts_with(start)))
+            .map(str::to_owned)
+            .collect()
     };
     let headings = |text: &str| -> Vec<String> {
         text.lines().filter(|line| line.starts_with("====")).map(str::to_owned).collect()
     };
+
     if headings(recorded) != headings(own) {
         out.push(format!("headings {:?}, recorded {:?}", headings(own), headings(recorded)));
     }
+
     let recorded = section(recorded);
     let own = section(own);
     for (number, pair) in recorded.iter().zip(&own).enumerate() {
@@ -722,6 +756,7 @@ fn every_recorded_answer_is_reproduced_in_form() {
                 run.upids.insert(recorded.expect("its task").to_owned(), own);
                 pass(&mut run.world, 1);
             }
+
             for exchange in recording["exchanges"].as_array().expect("a list") {
                 run.exchange(exchange);
                 asked += 1;
@@ -729,6 +764,7 @@ fn every_recorded_answer_is_reproduced_in_form() {
             differences.extend(run.differences);
         }
     }
+
     let meant = |text: &String| MEANT.iter().any(|(part, _)| text.contains(part));
     let (expected, unexpected): (Vec<String>, Vec<String>) =
         differences.into_iter().partition(meant);
@@ -751,13 +787,14 @@ struct Seen {
 /// The states of pve3 in a timeline, each once however long it lasted.
 fn timeline(name: &str) -> Vec<Seen> {
     let text = fs::read_to_string(folder().join(name)).expect("a timeline");
-    let mut story: Vec<Seen> = Vec::new();
+    let mut states: Vec<Seen> = Vec::new();
     for line in text.lines() {
         let line: Value = serde_json::from_str(line).expect("a timeline is JSON lines");
         let (Some(online), Some(direct)) = (line["online"].as_u64(), line["direct"].as_str())
         else {
             continue;
         };
+
         // Silence or no route depends on the neighbour cache; both mean that there is no answer.
         let direct = if ["200", "refused"].contains(&direct) { direct } else { "nothing" };
         let node_status = line["node_status"].as_str().unwrap_or_default().to_owned();
@@ -766,29 +803,31 @@ fn timeline(name: &str) -> Vec<Seen> {
         if seen.online == (seen.node_status == "offline") {
             continue;
         }
-        if story.last() != Some(&seen) {
-            story.push(seen);
+        if states.last() != Some(&seen) {
+            states.push(seen);
         }
     }
-    story
+    states
 }
 
 /// The same states in the simulated cluster after `event`.
 fn describe(world: &mut World, seconds: u32) -> Vec<Seen> {
-    let mut story: Vec<Seen> = Vec::new();
-    let (pve1, pve3) = (HostName::from("pve1"), HostName::from("pve3"));
+    let mut states: Vec<Seen> = Vec::new();
+    let pve1 = HostName::from("pve1");
+    let pve3 = HostName::from("pve3");
     for _ in 0..seconds * 10 {
-        let asking = ApiRequest {
+        let request = ApiRequest {
             method: "GET".into(),
             path: "/cluster/resources".into(),
             query: vec![("type".into(), "node".into())],
             form: Vec::new(),
             authorization: Some("PVEAPIToken=root@pam!full=s".into()),
         };
-        let body = answer(world, &pve1, &asking).body;
+        let body = answer(world, &pve1, &request).body;
         let body: Value = serde_json::from_slice(&body).expect("an answer");
         let entries = body["data"].as_array().expect("a list");
         let entry = entries.iter().find(|entry| entry["node"] == "pve3").expect("pve3");
+
         let direct = match world.api_state(&pve3) {
             ApiState::Answers => "200",
             ApiState::Refuses => "refused",
@@ -799,12 +838,12 @@ fn describe(world: &mut World, seconds: u32) -> Vec<Seen> {
             node_status: text(entry, "status").to_owned(),
             direct: direct.into(),
         };
-        if story.last() != Some(&seen) {
-            story.push(seen);
+        if states.last() != Some(&seen) {
+            states.push(seen);
         }
         world.advance_to(world.now() + Duration::from_millis(100));
     }
-    story
+    states
 }
 
 fn press(world: &mut World) {
@@ -830,6 +869,7 @@ fn a_shutdown_follows_the_recorded_order() {
         let mut world = recorded_home(version, false);
         press(&mut world);
         let own = describe(&mut world, 60);
+
         // The recording has one line per second: the API's end and the leave were often in the same
         // one.
         let ends: Vec<&Seen> = own.iter().filter(|s| s.online || s.direct != "refused").collect();
@@ -853,6 +893,7 @@ fn a_wake_follows_the_recorded_order() {
         press(&mut world);
         pass(&mut world, 30 + off_for);
         press(&mut world);
+
         let own = describe(&mut world, 90);
         let mut recorded = timeline(file);
         // Before the network is up there is no answer, however long that was recorded.
@@ -871,6 +912,7 @@ fn a_power_loss_is_noticed_in_the_recorded_order() {
         let before = describe(&mut world, 1);
         apply_event(&mut world, Event::Cut("pve3".into()));
         let own = [before, describe(&mut world, 120)].concat();
+
         let mut recorded = timeline(file);
         recorded.dedup();
         assert_eq!(own, recorded, "{file}");
@@ -882,17 +924,19 @@ fn a_migration_to_a_dead_host_aborts_and_leaves_the_guest_unchanged() {
     let mut world = recorded_home("8.4.21", true);
     apply_event(&mut world, Event::Cut("pve3".into()));
     pass(&mut world, 60);
-    let asking = ApiRequest {
+
+    let request = ApiRequest {
         method: "POST".into(),
         path: "/nodes/pve1/qemu/105/migrate".into(),
         query: Vec::new(),
         form: vec![("target".into(), "pve3".into()), ("online".into(), "1".into())],
         authorization: Some("PVEAPIToken=root@pam!full=s".into()),
     };
-    let given = answer(&mut world, &"pve1".into(), &asking);
-    let body: Value = serde_json::from_slice(&given.body).expect("an answer");
+    let response = answer(&mut world, &"pve1".into(), &request);
+    let body: Value = serde_json::from_slice(&response.body).expect("an answer");
     let upid = text(&body, "data").to_owned();
     assert!(world.task(&upid).expect("its task").running());
+
     pass(&mut world, 4);
     let ended = world.task(&upid).expect("its task").ended.clone().expect("it ended");
     assert_eq!(ended.1, "migration aborted");
@@ -907,8 +951,9 @@ fn after_a_cold_start_one_host_is_quorate_without_names_at_first() {
     let mut world = world_for("8.4.21", "cold-start-pve1-alone");
     let pve1 = HostName::from("pve1");
     assert!(world.quorate(&pve1));
+
     let names = |world: &mut World| {
-        let asking = ApiRequest {
+        let request = ApiRequest {
             method: "GET".into(),
             path: "/cluster/resources".into(),
             query: vec![("type".into(), "vm".into())],
@@ -916,10 +961,11 @@ fn after_a_cold_start_one_host_is_quorate_without_names_at_first() {
             authorization: Some("PVEAPIToken=root@pam!full=s".into()),
         };
         let body: Value =
-            serde_json::from_slice(&answer(world, &pve1, &asking).body).expect("JSON");
+            serde_json::from_slice(&answer(world, &pve1, &request).body).expect("JSON");
         let entries = body["data"].as_array().expect("a list").clone();
         entries.iter().filter(|entry| entry.get("name").is_some()).count()
     };
+
     assert_eq!(names(&mut world), 0);
     pass(&mut world, 12);
     // Its own four guests have a name again; those of hosts that are off do not.

@@ -9,6 +9,7 @@ fn is_up_to_date(name: &str, generated: &str) {
     if std::env::var_os("SPOT_BLESS").is_some() {
         std::fs::write(&place, generated).expect("the file can be written");
     }
+
     let known = std::fs::read_to_string(&place).unwrap_or_default();
     let changed = known.lines().zip(generated.lines()).find(|(known, now)| known != now);
     assert!(
@@ -45,6 +46,7 @@ fn the_reference_of_the_routes_follows_from_their_description() {
          [Remote control](../remote.md) has examples.\n\n{}\n",
         words(&api["info"]["description"])
     );
+
     let tags = api["tags"].as_sequence().expect("there are tags");
     // Only browsers use the routes of the web UI itself.
     for tag in tags.iter().filter(|tag| tag["name"] != "page") {
@@ -56,15 +58,18 @@ fn the_reference_of_the_routes_follows_from_their_description() {
             for method in
                 ["get", "post"].into_iter().filter(|method| methods[*method]["tags"][0] == *name)
             {
-                let parameters = methods[method]["parameters"].as_sequence().into_iter().flatten();
-                let resolved =
-                    parameters.map(|parameter| match words(&parameter["$ref"]).rsplit_once('/') {
+                let options: Vec<_> = methods[method]["parameters"]
+                    .as_sequence()
+                    .into_iter()
+                    .flatten()
+                    .map(|parameter| match words(&parameter["$ref"]).rsplit_once('/') {
                         Some((_, shared)) => &api["components"]["parameters"][shared],
                         None => parameter,
-                    });
-                let in_query = resolved.filter(|parameter| parameter["in"] == "query");
-                let options: Vec<_> =
-                    in_query.map(|parameter| format!("`{}`", words(&parameter["name"]))).collect();
+                    })
+                    .filter(|parameter| parameter["in"] == "query")
+                    .map(|parameter| format!("`{}`", words(&parameter["name"])))
+                    .collect();
+
                 let route = words(path);
                 let meaning = words(&methods[method]["summary"]);
                 let method = method.to_uppercase();
@@ -72,5 +77,6 @@ fn the_reference_of_the_routes_follows_from_their_description() {
             }
         }
     }
+
     is_up_to_date("docs/reference/http.md", &page);
 }

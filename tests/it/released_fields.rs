@@ -17,6 +17,7 @@ fn every_released_field_is_still_in_the_output() {
         let released = names.split(' ').map(|name| format!("{place}.{name}"));
         missing.extend(released.filter(|path| !offered.contains(path)));
     }
+
     assert!(missing.is_empty(), "these were renamed or removed: {missing:#?}");
 }
 
@@ -25,9 +26,12 @@ fn paths(schema: &Value, place: &str) -> BTreeSet<String> {
     let list = |key: &str| schema[key].as_array().into_iter().flatten();
     let map = |key: &str| schema[key].as_object().into_iter().flatten();
 
-    let values = list("enum").chain(list("examples")).chain(schema.get("const"));
-    let mut found: BTreeSet<_> =
-        values.filter_map(Value::as_str).map(|value| format!("{place}.={value}")).collect();
+    let mut found: BTreeSet<_> = list("enum")
+        .chain(list("examples"))
+        .chain(schema.get("const"))
+        .filter_map(Value::as_str)
+        .map(|value| format!("{place}.={value}"))
+        .collect();
     for (name, field) in map("properties") {
         let path = format!("{place}.{name}");
         found.extend(paths(field, &path));

@@ -34,6 +34,7 @@ fn a_quiet_day() {
     scene.spot("why jellyfin");
     scene.spot("plan");
     scene.spot("agenda --days 2");
+
     scene.at("Mon 23:30", "host2 has gone off");
     scene.spot("status --verbose");
     scene.spot("why host2");
@@ -47,6 +48,7 @@ fn up_down_and_undo() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 16:00");
     scene.at("Mon 10:00", "anna needs her desktop until noon");
     scene.spot("up host3 --until noon");
+
     scene.at("Mon 11:00", "she has finished early");
     scene.spot("down host3");
     scene.spot("undo host3");
@@ -59,6 +61,7 @@ fn the_first_start() {
     let rest = "hosts: [{ name: host3, state: on }]\nsettings: { mode: dry-run }";
     let mut scene =
         Scene::start(&format!("{untested}\n{rest}\nbegins: Mon 19:00\nends: Mon 20:00"));
+
     scene.at("Mon 19:15", "a dry run, with all hosts on and no wake tested");
     scene.spot("status");
     scene.spot("why host3");
@@ -72,12 +75,15 @@ fn an_untested_host_that_was_sent_off_turns_off_after_a_later_request() {
     let untested = STOCK.replace("proven: true", "proven: false");
     let rest = "hosts: [{ name: host3, state: on }]\nbegins: Mon 19:00\nends: Mon 20:00";
     let mut scene = Scene::start(&format!("{untested}\n{rest}"));
+
     scene.at("Mon 19:01", "the safety check still watches corosync.conf");
     scene.spot("down host3 --yes --no-wait");
     scene.spot("why host3");
+
     scene.at("Mon 19:02", "anna needs it after all");
     scene.spot("up host3 --for 20m --no-wait");
     scene.spot("why host3");
+
     scene.at("Mon 19:30", "her lease has ended");
     scene.spot("why host3");
     scene.matches("down-then-up");
@@ -90,6 +96,7 @@ fn a_host_stays_on_for_its_vote() {
     scene.spot("status");
     scene.spot("why host2");
     scene.spot("agenda --days 2");
+
     scene.at("Mon 19:00", "anna wants host2 off anyway");
     scene.spot("down host2");
     scene.spot("status");
@@ -112,6 +119,7 @@ events:
   - {{ at: 'Mon 13:25', policy: {{ policies: [{render}] }} }}
 ends: Mon 15:00"
     ));
+
     scene.at("Mon 13:30", "host2 was woken for a window, which has been removed");
     let published = scene.published();
     let host2 = published.status.hosts.iter().find(|host| host.name.as_str() == "host2");
@@ -128,8 +136,10 @@ fn a_window_that_is_pushed_right_after_a_down_is_shown_as_skipped() {
   - {{ at: 'Mon 13:05', policy: {{ policies: [{window}] }} }}"
     );
     let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 12:30\n{events}\nends: Mon 15:00"));
+
     scene.at("Mon 13:10", "anna has turned host3 off, and then given it a window at 13:20");
     scene.spot("status");
+
     scene.at("Mon 14:05", "that window has closed");
     scene.spot("status");
     scene.matches("skipped-window");
@@ -141,6 +151,7 @@ fn a_blocked_power_off() {
         "home: three-tiers\nbegins: Mon 22:00\nends: Tue 02:00
 events: [{ at: Mon 22:50, backup: { host: host2, guests: [201], for: 2h } }]",
     );
+
     scene.at("Mon 23:10", "a backup runs past the end of the evening");
     scene.spot("status");
     scene.spot("why host2");
@@ -168,8 +179,10 @@ fn a_failed_wake() {
         "home: three-tiers\nbegins: Mon 16:30\nends: Mon 20:00
 events: [{ at: Mon 16:35, cut: host2 }]",
     );
+
     scene.at("Mon 17:01", "host2 is unplugged, and its evening begins");
     scene.spot("status");
+
     scene.at("Mon 17:25", "it has not come up");
     scene.notifications();
     scene.spot("status");
@@ -186,6 +199,7 @@ fn doctor_before_the_first_start() {
     let world = world.replace("start: 2026-", "start: 2020-");
     let policy = policy.replacen("proven: true", "proven: false", 1);
     let home = Home::of(&world, &policy).with_env("COLUMNS", "100");
+
     let (code, out, _) = home.spot(&["doctor"]);
     let out =
         out.replace(" --config spot.yaml", "").replace(&home.cluster.wake_address(), "ADDRESS");

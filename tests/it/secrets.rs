@@ -106,9 +106,12 @@ fn create_repository(home: &Home, policy: &str) {
         &["add", "policies"],
         &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
     ] {
-        let mut git = Command::new("git");
-        git.current_dir(home.path("repository")).args(arguments);
-        assert!(git.status().expect("git runs").success(), "{arguments:?}");
+        let status = Command::new("git")
+            .current_dir(home.path("repository"))
+            .args(arguments)
+            .status()
+            .expect("git runs");
+        assert!(status.success(), "{arguments:?}");
     }
 }
 
@@ -117,21 +120,25 @@ fn ask_page(at: &str, method: &str, path: &str, more: &[&str], body: &str) -> St
     let mut page = TcpStream::connect(at).expect("the page listens");
     page.set_read_timeout(Some(LIMIT)).expect("set");
     let length = body.len();
-    let asked = format!(
+    let request = format!(
         "{method} {path} HTTP/1.1\r\nhost: {at}\r\norigin: http://{at}\r\nconnection: close\r\n\
          content-type: application/x-www-form-urlencoded\r\ncontent-length: {length}\r\n{}\r\n",
         more.iter().map(|line| format!("{line}\r\n")).collect::<String>()
     );
-    page.write_all((asked + body).as_bytes()).expect("sent");
-    let mut said = String::new();
-    page.read_to_string(&mut said).expect("answered");
-    said
+    page.write_all((request + body).as_bytes()).expect("sent");
+
+    let mut response = String::new();
+    page.read_to_string(&mut response).expect("answered");
+    response
 }
 
 /// The `NAME=VALUE` that a login has set.
 fn session_cookie(answer: &str) -> &str {
-    let cookie = answer.lines().find_map(|line| line.strip_prefix("set-cookie: "));
-    cookie.and_then(|line| line.split(';').next()).expect("logged in")
+    answer
+        .lines()
+        .find_map(|line| line.strip_prefix("set-cookie: "))
+        .and_then(|line| line.split(';').next())
+        .expect("logged in")
 }
 
 /// A home with the secrets of [`PLANTED`].
@@ -141,6 +148,7 @@ fn home_with_secrets() -> Home {
         .with_env("RUST_LOG", "trace")
         .with_env("PAGE_PASSWORD", PASSWORD);
     fs::remove_file(home.path("world.yaml")).expect("it is read");
+
     home.write_with_mode("token", TOKEN, 0o600);
     home.write_with_mode("hook-secret", HOOK, 0o600);
     home.write_with_mode("credentials/wol-host3", SECURE_ON, 0o600);
@@ -149,13 +157,14 @@ fn home_with_secrets() -> Home {
     home.write_with_mode("notice-token", NOTICE, 0o600);
     home.write_with_mode("mail-password", MAIL, 0o600);
     create_repository(&home, POLICY);
+
     let unused = free_address();
     let git = format!(
         "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
         home.path("repository").display()
     );
-    let config = home.config.replace("env: SPOT_TOKEN", "file: token");
-    home.config = config.replace("policies: policies", &git);
+    home.config =
+        home.config.replace("env: SPOT_TOKEN", "file: token").replace("policies: policies", &git);
     let more = format!(
         "page: {{ listen: \"127.0.0.1:0\", password: {{ env: PAGE_PASSWORD }} }}\n\
          doors: {{ llm: {{ guest: 201, token: {{ credential: door-llm }} }} }}\n\
@@ -231,9 +240,10 @@ impl Transcript<'_> {
         let mut found: Vec<String> = Vec::new();
         for (place, bytes) in &self.written {
             let bytes = bytes.to_ascii_lowercase();
-            let telling = PLANTED.iter().filter(|(_, secret)| tells(&bytes, secret));
-            found.extend(telling.map(|(name, _)| format!("{place} tells {name}")));
+            let leaked = PLANTED.iter().filter(|(_, secret)| tells(&bytes, secret));
+            found.extend(leaked.map(|(name, _)| format!("{place} tells {name}")));
         }
+
         found.dedup();
         assert!(found.is_empty(), "{}", found.join("\n"));
     }
@@ -249,16 +259,18 @@ fn tells(bytes: &[u8], secret: &str) -> bool {
 fn no_output_of_the_program_contains_a_secret() {
     let home = home_with_secrets();
     let mut transcript = Transcript { home: &home, written: Vec::new() };
+
     let systemd = UnixDatagram::bind(home.path("notify")).expect("a socket");
     let (sender, notices) = channel();
     std::thread::spawn(move || {
         let mut bytes = [0; 4_096];
-        while let Ok(many) = systemd.recv(&mut bytes) {
-            if sender.send(bytes[..many].to_vec()).is_err() {
+        while let Ok(length) = systemd.recv(&mut bytes) {
+            if sender.send(bytes[..length].to_vec()).is_err() {
                 return;
             }
         }
     });
+
     let mut service =
         Running::start(home.service_command(START).env("NOTIFY_SOCKET", home.path("notify")));
     let page = service.says("the web UI is at http://");
@@ -279,6 +291,7 @@ fn no_output_of_the_program_contains_a_secret() {
     ] {
         transcript.spot(args);
     }
+
     for args in [
         &["status"][..],
         &["plan"],
@@ -292,9 +305,11 @@ fn no_output_of_the_program_contains_a_secret() {
         assert!(transcript.spot(args).0 <= 1, "{args:?}");
         assert!(transcript.spot(&[args, &["--json"]].concat()).0 <= 1, "{args:?}");
     }
+
     // No server receives the notices, and every channel reports that.
     let (code, said) = transcript.spot(&["notify"]);
     assert_eq!((code, said.matches("not sent").count()), (1, 3), "{said}");
+
     let (code, said) = transcript.spot(&["history", "--bundle", "bundle.json"]);
     assert_eq!(code, 0, "{said}");
     transcript.spot(&["check", "--live"]);
@@ -305,6 +320,7 @@ fn no_output_of_the_program_contains_a_secret() {
     let body = format!("name=ada&password={}", PASSWORD.replace(' ', "+"));
     let entered = transcript.page(&page, "POST", "/login", &[], &body);
     let cookie = format!("cookie: {}", session_cookie(&entered));
+
     for path in [
         "/",
         "/host/host3",
@@ -319,6 +335,7 @@ fn no_output_of_the_program_contains_a_secret() {
         transcript.page(&page, "GET", path, &[], "");
         transcript.page(&page, "GET", path, &[&cookie], "");
     }
+
     let guess = transcript.page(&page, "POST", "/hooks/policies", &["x-gitlab-token: guess"], "{}");
     assert!(guess.starts_with("HTTP/1.1 403"), "{guess}");
     let signed = format!("x-gitlab-token: {HOOK}");
@@ -338,6 +355,7 @@ fn no_output_of_the_program_contains_a_secret() {
     home.configure(|config| config.replace("mode: act", "mode: rehearse"));
     service.signal("HUP");
     service.says("spot.yaml was reloaded");
+
     service.signal("TERM");
     let (_, log) = service.ends();
     assert!(log.contains("the URL of the dead man's switch cannot be reached"), "{log}");
@@ -347,6 +365,7 @@ fn no_output_of_the_program_contains_a_secret() {
     // Without the service, and with mistakes in the configuration.
     transcript.spot(&["status"]);
     transcript.spot(&["history", "--json"]);
+
     let pin = home.cluster.fingerprint("host1");
     let other_pin = "AB".to_owned() + &":AB".repeat(31);
     let mistakes: [(&str, &str); 7] = [
@@ -369,6 +388,7 @@ fn no_output_of_the_program_contains_a_secret() {
             }
         }
     }
+
     home.configure(str::to_owned);
     home.write_with_mode("token", TOKEN, 0o644);
     // (`status` only asks the service, and reads no secret.)

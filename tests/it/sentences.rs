@@ -36,7 +36,13 @@ impl Hooks for Said {
         Some(STRIDE)
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        _command: &Command,
+        reply: &CommandReply,
+    ) {
         if let CommandReply::Accepted { sentences, .. } = reply {
             self.replies.borrow_mut().extend(sentences.iter().map(ToString::to_string));
         }
@@ -44,7 +50,7 @@ impl Hooks for Said {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -65,10 +71,17 @@ impl Said {
         let file = PolicyFile { name: "day.yaml".into(), text: story.into() };
         let reading = Story::read(&file, &no_bundles);
         assert!(reading.faults.is_empty(), "{:?}", reading.faults);
+
         let said = Rc::new(Said::default());
         let (record, _) = block_on_local(record_beside(&reading.story.expect("valid"), &said));
-        let entries = record.lines.into_iter().filter(|line| line.entry.is_some());
-        said.history.replace(entries.map(|line| line.what).collect());
+
+        let history = record
+            .lines
+            .into_iter()
+            .filter(|line| line.entry.is_some())
+            .map(|line| line.what)
+            .collect();
+        said.history.replace(history);
         Rc::into_inner(said).expect("the story has ended")
     }
 
@@ -82,9 +95,13 @@ impl Said {
     }
 
     fn blocks(&self, code: &str) -> Vec<BlockView> {
-        let statuses = self.statuses.borrow();
-        let all = statuses.iter().flat_map(|status| &status.holds);
-        all.filter(|block| block.code.as_str() == code).cloned().collect()
+        self.statuses
+            .borrow()
+            .iter()
+            .flat_map(|status| &status.holds)
+            .filter(|block| block.code.as_str() == code)
+            .cloned()
+            .collect()
     }
 
     /// The lines of the history that contain these words.
@@ -110,7 +127,7 @@ fn the_reply_to_a_booking_names_what_it_affects_and_nothing_else() {
         ("booked-off-voter-is-replaced", &effects[5..]),
     ] {
         let replies = Said::of_story(story).replies.take().join("; ");
-        let named = Vec::from_iter(effects.into_iter().filter(|words| replies.contains(words)));
+        let named: Vec<_> = effects.into_iter().filter(|words| replies.contains(words)).collect();
         assert_eq!(named, expected, "{story}: {replies}");
     }
 }
@@ -173,6 +190,7 @@ fn the_outlook_for_the_night_follows_a_moved_guest_a_command_and_a_policy_at_onc
                 "{HOSTS}\n  {day}{BIG_VM}\nbegins: Mon 09:00\nends: Mon 09:{minute}:45\n\
                  events: [{{ at: 'Mon 09:{minute}', {event} }}]"
             ));
+
             let night = said.last().night;
             let named: Vec<&str> = night.iter().map(|carrier| carrier.host.as_str()).collect();
             assert_eq!(named, carrier.as_slice(), "{event} at minute {minute}");
@@ -203,12 +221,14 @@ fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
         let text = std::fs::read_to_string(path).expect("the story exists");
         // The host that is always on mounts the NFS storage too.
         let said = Said::of(&text.replace("140, hosts: [host2, host3]", "140"));
+
         let statuses = said.statuses.borrow();
         let is_open = |status: &&Status| status.hosts[1].reasons_end() > Some(status.at);
         let status =
             statuses.iter().filter(is_open).find(|status| !status.night.is_empty()).expect(story);
         let [carrier] = &status.night[..] else { panic!("{story}: {:?}", status.night) };
         assert!(carrier.host.as_str() == "host2" && carrier.sentence.contains(why), "{carrier:?}");
+
         let stops = status
             .forecasts
             .iter()
@@ -225,9 +245,10 @@ fn a_guest_that_runs_on_for_its_users_is_no_blocked_action() {
     ] {
         let said = Said::of_story(story);
         let statuses = said.statuses.borrow();
-        let names_it =
-            |status: &&Status| status.holds.iter().any(|hold| hold.code.as_str() == code);
-        let status = statuses.iter().find(names_it).expect("the status names the need");
+        let status = statuses
+            .iter()
+            .find(|status| status.holds.iter().any(|block| block.code.as_str() == code))
+            .expect("the status names the need");
         assert_eq!(status.blocked_actions(), 0, "{:?}", status.holds);
     }
 }
@@ -246,6 +267,7 @@ guests:
 begins: Mon 09:00
 ends: Mon 09:12"
         ));
+
         let remedy = said.blocks("guest_cannot_come").pop().expect("a block").remedy;
         assert!(remedy.starts_with("create and apply vmbr1 on host2"), "{remedy}");
         assert_eq!(remedy.contains("otherwise: shutdown"), is_proposed, "{remedy}");
@@ -262,14 +284,18 @@ fn an_exchange_of_hosts_is_announced_with_its_time() {
 begins: Mon 09:00
 ends: Mon 11:40"
     ));
+
     let statuses = said.statuses.borrow();
     let woken = statuses.iter().find(|status| status.hosts[1].wake.is_some()).expect("a wake");
     let announced = |status: &&Status| {
-        let block = status.holds.iter().find(|block| block.code.as_str() == "pool_exchange");
-        block.is_some_and(|block| {
-            block.until.is_some_and(|at| at.as_second() == woken.at.as_second())
-        })
+        status
+            .holds
+            .iter()
+            .find(|block| block.code.as_str() == "pool_exchange")
+            .and_then(|block| block.until)
+            .is_some_and(|at| at.as_second() == woken.at.as_second())
     };
+
     let first = statuses.iter().find(announced).expect("the time of the wake was announced");
     assert!(woken.at.duration_since(first.at).as_mins() >= 4);
     assert_eq!(said.lines("host3 will hand its guests over").len(), 2, "told, and lifted");
@@ -290,6 +316,7 @@ begins: Mon 09:00
 ends: Mon 09:12
 expect: []",
     );
+
     let remedy = &said.last().night[0].remedy;
     assert!(remedy.contains("qnetd: outside") && !remedy.contains("otherwise"), "{remedy}");
 }
@@ -348,8 +375,10 @@ policy:
 begins: Mon 09:00
 ends: Mon 09:12
 expect: []";
+
     let block = Said::of(day).blocks("guest_runs_on").pop().expect("a block");
     let line = block.remedy.split('`').nth(1).expect("a line of policy");
+
     let helped = Said::of(&format!("{day}\nevents: [{{ at: Mon 09:08, policy: {{ {line} }} }}]"));
     assert_eq!(helped.lines("guest 101 shut down").len(), 1, "{block:?}");
 }
@@ -365,6 +394,7 @@ begins: Mon 09:00
 events: [{{ at: Mon 09:10, drain: host2 }}]
 ends: Mon 09:12"
     ));
+
     let sentence = said.blocks("guest_stays").pop().expect("a block").sentence;
     assert!(sentence.contains("container") && sentence.contains("local disk"), "{sentence}");
 }
@@ -380,6 +410,7 @@ events:
   - {{ at: Mon 09:00, load: {{ guest: 101, cpu: 95% }} }}
 ends: Mon 09:12"
     ));
+
     let why = said.lines("wake host3: ").pop().expect("a wake");
     assert!(why.contains("CPU on host1") && !why.contains("room"), "{why}");
 }
@@ -398,6 +429,7 @@ fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
     let said = Said::of(&story);
     assert!(said.blocks("door_in_vain")[0].remedy.contains("`ignore: [192.168.1.5]`"));
     assert_eq!(said.lines("keeps waking").len(), 1);
+
     let used = "events:
   - { at: Mon 21:08, load: { guest: 200, cpu: 90% } }
   - { at: Mon 21:18, load: { guest: 200, cpu: 1% } }";
@@ -442,8 +474,9 @@ fn the_end_of_a_game_is_no_block() {
 fn a_guest_that_was_started_manually_is_not_shown_as_asked_for() {
     let said = Said::of_story("down-while-a-guest-arrives");
     let statuses = said.statuses.borrow();
-    let mut guests = statuses.iter().flat_map(|status| &status.guests);
-    assert_eq!(guests.find(|guest| guest.asked.is_some()), None);
+    let requested =
+        statuses.iter().flat_map(|status| &status.guests).find(|guest| guest.asked.is_some());
+    assert_eq!(requested, None);
 }
 
 #[test]
@@ -460,13 +493,16 @@ begins: Mon 09:00
 events: [{{ at: Mon 09:02, reboot: host2 }}]
 ends: Mon 09:30"
     ));
+
     let filer = said.lines("filer");
     assert_eq!(said.lines("switch filer on by bmc").len(), 1, "{filer:#?}");
     let ready = filer.iter().filter(|line| line.contains(" ready"));
     assert!(ready.clone().any(|line| line.contains("for its window")), "{filer:#?}");
     assert!(ready.into_iter().all(|line| !line.contains("guests") && !line.contains("packet")));
+
     let left = said.lines("host2 was shut down");
     assert!(!left.is_empty() && left.iter().all(|line| line.contains("rebooted")), "{left:?}");
+
     let statuses = said.statuses.borrow();
     for block in statuses.iter().flat_map(|status| &status.holds) {
         assert!(!block.sentence.contains("shut down manually"), "{block:?}");
@@ -492,6 +528,7 @@ fn the_status_names_the_guest_in_use_and_its_limit_and_announces_no_earlier_end(
     let time = |at: jiff::Timestamp| at.strftime("%H:%M").to_string();
     // The window closes at 22:00 UTC.
     let late = |status: &&Status| ("21:35".."22:25").contains(&time(status.at).as_str());
+
     assert!(statuses.iter().filter(late).count() > 5);
     for status in statuses.iter().filter(late) {
         let music = status.guests.iter().find(|guest| guest.vmid.0 == 103).expect("it runs");
@@ -513,8 +550,8 @@ fn the_measures_of_a_use_are_named() {
         ("in-use-by-a-signal", "while streams > 0 is true or its signal cannot be read"),
     ] {
         let statuses = Said::of_story(story).statuses.take();
-        let mut guests = statuses.iter().flat_map(|status| &status.guests);
-        let said = guests.find_map(|guest| guest.use_signs());
+        let said =
+            statuses.iter().flat_map(|status| &status.guests).find_map(|guest| guest.use_signs());
         assert_eq!(said, Some(format!("It counts as in use {signs}.")), "{story}");
     }
 }
@@ -531,8 +568,12 @@ fn in_use_is_recommended_only_for_a_rule_without_it() {
         );
         let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
         let lines = block_on_local(spot_story::record(&reading.story.expect("valid"))).lines;
-        let notice = lines.iter().find(|line| line.what.contains("will be powered off"));
-        let notice = &notice.expect("the power-off is announced").what;
+
+        let notice = &lines
+            .iter()
+            .find(|line| line.what.contains("will be powered off"))
+            .expect("the power-off is announced")
+            .what;
         assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");
         assert_eq!(notice.contains("which is missing for guest "), is_recommended, "{notice}");
     }
@@ -556,8 +597,11 @@ fn a_host_is_not_called_idle_while_a_backup_or_a_restart_hides_a_use() {
 fn the_spare_vote_that_the_warning_about_ha_proposes_ends_it() {
     let day = Said::of_story("ha-without-a-spare-vote-is-warned-of");
     let statuses = day.statuses.borrow();
-    let mut problems = statuses.iter().flat_map(|status| &status.problems);
-    let warning = problems.find(|problem| problem.code.as_str() == "ha_no_spare_vote").unwrap();
+    let warning = statuses
+        .iter()
+        .flat_map(|status| &status.problems)
+        .find(|problem| problem.code.as_str() == "ha_no_spare_vote")
+        .unwrap();
     assert!(warning.remedy.contains("`quorum: { spare: 1 }`"), "{}", warning.remedy);
     assert!(day.last().problems.iter().all(|problem| problem.code != warning.code));
 }
@@ -575,10 +619,14 @@ fn a_reset_by_the_watchdog_is_not_called_a_power_outage() {
 fn a_down_that_waits_for_ha_blames_no_other_guest() {
     let day = Said::of_story("an-ha-container-whose-rule-says-shutdown");
     let statuses = day.statuses.borrow();
-    let commands = statuses.iter().flat_map(|status| status.commands.iter().flatten());
-    let mut holds = Vec::from_iter(commands.filter_map(|down| Some(down.hold.as_ref()?.as_str())));
-    holds.dedup();
-    assert_eq!(holds, ["guest_stays", "ha"]);
+
+    let mut blocks: Vec<_> = statuses
+        .iter()
+        .flat_map(|status| status.commands.iter().flatten())
+        .filter_map(|down| Some(down.hold.as_ref()?.as_str()))
+        .collect();
+    blocks.dedup();
+    assert_eq!(blocks, ["guest_stays", "ha"]);
     assert!(day.blocks("guest_stays")[0].remedy.contains("`otherwise: migrate`"));
 }
 
@@ -591,8 +639,12 @@ fn the_notice_of_a_power_off_names_a_guest_that_will_prevent_it() {
     let file = PolicyFile { name: "day.yaml".into(), text: text.into() };
     let story = Story::read(&file, &no_bundles).story.expect("valid");
     let lines = block_on_local(spot_story::record(&story)).lines;
-    let notice = lines.iter().find(|line| line.what.contains("be powered off at"));
-    let notice = &notice.expect("the end of the lease is announced").what;
+
+    let notice = &lines
+        .iter()
+        .find(|line| line.what.contains("be powered off at"))
+        .expect("the end of the lease is announced")
+        .what;
     assert!(notice.contains("but ct 100 is pinned"), "{notice}");
 }
 
@@ -611,9 +663,12 @@ events: [{{ at: Mon 09:11, test-wake: host2, yes: true }}]
 ends: Mon 09:25",
         HOSTS.replace(", enforce: true", "")
     ));
+
     let lines = said.lines("host2");
-    let mut later = lines.iter().skip_while(|line| !line.contains("test wake"));
-    let wake = later.find(|line| line.contains("wake host2") || line.contains("waking host2"));
+    let wake = lines
+        .iter()
+        .skip_while(|line| !line.contains("test wake"))
+        .find(|line| line.contains("wake host2") || line.contains("waking host2"));
     assert!(wake.is_some_and(|line| line.contains("a test wake is running")), "{lines:#?}");
 }
 
@@ -626,11 +681,16 @@ begins: Mon 09:00
 events: [{{ at: Mon 09:01, up: 130 }}, {{ at: Mon 09:05, down: 130, yes: true }}]
 ends: Mon 09:13"
     ));
+
     let stop = |status: &Status| {
-        let mut commands = status.commands.iter().flatten();
-        commands.find(|command| command.id == "stop 130").map(|command| command.sentence.clone())
+        status
+            .commands
+            .iter()
+            .flatten()
+            .find(|command| command.id == "stop 130")
+            .map(|command| command.sentence.clone())
     };
-    let all = Vec::from_iter(said.statuses.borrow().iter().filter_map(stop));
+    let all: Vec<_> = said.statuses.borrow().iter().filter_map(stop).collect();
     assert!(all.iter().any(|sentence| sentence.contains("is still running")), "{all:#?}");
     assert_eq!(stop(&said.last()).as_deref(), Some("guest 130 is shut down"));
 }

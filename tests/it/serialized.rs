@@ -26,8 +26,8 @@ const WANTS: &str = "awake rest";
 /// Those of `names` that are no variant of `T`. Missing fields of a known variant do not matter.
 fn unknown<T: DeserializeOwned>(names: &str, written: impl Fn(&str) -> Value) -> Vec<&str> {
     let is_unknown = |name: &&str| {
-        let read = serde_json::from_value::<T>(written(name));
-        read.is_err_and(|why| why.to_string().contains("unknown variant"))
+        serde_json::from_value::<T>(written(name))
+            .is_err_and(|why| why.to_string().contains("unknown variant"))
     };
     names.split_whitespace().filter(is_unknown).collect()
 }

@@ -38,10 +38,12 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
         after.iter().for_each(|text| talk.says(text));
         talk.answer(answer);
     };
+
     reply(&["pveum user token add spot@pve spot", "Run these commands? [y/n]"], "");
     reply(&["An answer is needed", "Run these commands? [y/n]"], "y");
     // This Enter comes before the advice, and must not accept it.
     reply(&["runs as a dry run"], "");
+
     reply(&["Step 2 of 5", "Enter saves this as"], "99");
     reply(&["type a number from 1 to", "Enter saves this as"], "1");
     reply(&["Which hours should host2 have?", "arrow keys"], "hours");
@@ -54,9 +56,11 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["games (301) on host3", "arrow keys"], "shutdown");
     reply(&["start when somebody connects"], "");
     reply(&["Shuts down with host3", "host3 at night", "Enter saves this as"], "");
+
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["is disabled on NIC eno1 of host3", "check again"], "");
     reply(&["is enabled on NIC eno1 of host3", "games", "Test now?"], "y");
+
     reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "no");
     reply(&["The address must begin", "(Enter for none)"], "");
     reply(&["mode: act", "hosts by itself? [y/n]"], "y");
@@ -71,11 +75,13 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
         ],
         ARROW_DOWN,
     );
+
     reply(&["Test wakes (passed: host2 and host3)", "Mode (active)"], &ARROW_DOWN.repeat(3));
     reply(&["Where the web UI listens"], "203.0.113.7:8010");
     reply(&["cannot listen at 203.0.113.7:8010", "Where the web UI listens"], "");
     reply(&["Make these changes? [y/n]"], "n");
     reply(&["The password of the web UI is in", "End the demo"], "");
+
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
     assert!(!said.contains(SECRET) && !said.contains("/nodes/host1"), "{said}");
@@ -184,6 +190,7 @@ impl Host {
         home.write_with_mode("bin/pvesh", "#!/bin/sh\necho \"pvesh $*\" >> ran\n", 0o755);
         home.write_with_mode("bin/systemctl", SYSTEMCTL, 0o755);
         std::os::unix::fs::symlink(PROGRAM, home.path("spot")).expect("linked");
+
         let mut options = vec![
             "--clock=trust".into(),
             format!("--url={first}"),
@@ -213,6 +220,7 @@ impl Host {
         command.env("PATH", format!("{}:/usr/bin:/bin", self.home.path("bin").display()));
         command.arg("--units-folder=units");
         let (code, said) = run(command.args(&self.options).args(answers));
+
         let ran = self.text("ran");
         let shown = said.replace('\'', "");
         assert!(ran.lines().all(|line| shown.contains(line)), "{ran}was not all shown:\n{said}");
@@ -264,6 +272,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     assert!(code == 2 && said.contains("--accept yes"), "{code}: {said}");
     assert!(!ran.contains(" add ") && !ran.contains("SpotNode"), "the token is used: {ran}");
     assert!(ran.ends_with("systemctl enable --now spot\n"), "{ran}");
+
     let own = host.text("etc/spot.yaml") + "# my own comment\n";
     assert!(own.contains("\nmode: dry-run\n") && own.contains("\nhere: host1\n"), "{own}");
     host.home.write("etc/spot.yaml", &own);
@@ -276,6 +285,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     assert!(said.contains("post-up /usr/sbin/ethtool -s $IFACE wol g"), "{said}");
     assert!(said.contains("host2 is not tested"), "--yes is not enough for that: {said}");
     assert!(said.contains("host2 stays on until it has passed a test wake"), "{said}");
+
     let armed = host.text("etc/spot.yaml");
     let password = host.text("etc/credentials/page-password");
     assert!(armed.starts_with(&own.replace("\nmode: dry-run", "\nmode: act")), "{armed}");
@@ -298,6 +308,7 @@ fn the_rule_for_pves_firewall_is_only_printed() {
     let host = Host::of(&format!("{WORLD}{firewall}"));
     let port = host.home.web_address().port();
     let page = format!("--page=0.0.0.0:{port}");
+
     let (code, said, ran) = host.setup(&["--yes", "--test-wake=no", &page]);
     assert_eq!(code, 0, "{said}\n{}", host.text("log"));
     let rule = format!("--source 127.0.0.0/8 --proto tcp --dport {port} ");
@@ -316,6 +327,7 @@ fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
         assert!(said.contains("powers off and wakes host3.") && !said.contains("ERROR"), "{said}");
         assert!(said.contains("Reading the history of the guests, 2 in all"), "progress: {said}");
     }
+
     let (_, said) = host.home.run(&["doctor", "-v"]);
     assert!(said.contains("may not power off host2") && !said.contains("token lacks"), "{said}");
 
@@ -330,6 +342,7 @@ guests: [{ match: { name: router }, otherwise: shutdown }]
     fs::write(host.home.path("etc/policies/home.yaml"), policy).expect("written");
     let (_, said) = host.home.run(&["doctor"]);
     assert!(said.contains("lacks Sys.PowerMgmt on /nodes/host2"), "{said}");
+
     let (_, said, ran) = host.setup(&["--grant=yes"]);
     assert!(ran.contains("modify /nodes/host2") && ran.contains("delete /nodes/host3"), "{said}");
 }
@@ -372,8 +385,13 @@ fn ups_on_battery() -> SocketAddr {
     let at = server.local_addr().expect("it is bound");
     std::thread::spawn(move || {
         for peer in server.incoming().map_while(Result::ok) {
-            let head = BufReader::new(&peer).lines().map_while(Result::ok);
-            head.take_while(|line| !line.is_empty()).for_each(drop);
+            // The headers are skipped.
+            BufReader::new(&peer)
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|line| !line.is_empty())
+                .for_each(drop);
+
             // The service may have ended.
             let _gone = (&peer).write_all(b"HTTP/1.0 200 OK\r\nContent-Length: 7\r\n\r\nbattery");
         }
@@ -395,11 +413,16 @@ fn the_question_about_a_test_wake_names_an_outage() {
     let rest = "rest_when: { is: 'mains = battery', for: 1s }";
     let policy = format!("policies: [{{ name: ups, hosts: [host3], {rest} }}]");
     fs::write(host.home.path("etc/policies/ups.yaml"), policy).expect("written");
-    let mut systemctl = Command::new(host.home.path("bin/systemctl"));
-    systemctl.current_dir(host.home.path("")).arg("restart").status().expect("it runs");
+
+    Command::new(host.home.path("bin/systemctl"))
+        .current_dir(host.home.path(""))
+        .arg("restart")
+        .status()
+        .expect("it runs");
     let mut log =
         Talking::start(Command::new("tail").args(["-fn", "+1"]).arg(host.home.path("log")));
     log.says("mains is battery");
+
     let (_, said, _) = host.setup(&answers);
     assert!(said.contains("(policy ups), and host3 will use the battery"), "{said}");
 }
@@ -417,8 +440,10 @@ fn the_policy_of_init_is_not_armed_without_the_advice() {
     let (code, said, ran) = host.setup(&answers);
     assert!(code == 2 && said.contains("--accept yes") && !ran.contains("pveum"), "{code}: {said}");
     assert!(host.text("etc/spot.yaml").contains("\nmode: dry-run\n"));
+
     let (code, said, _) = host.setup(&["--accept=yes", "--test-wake=no", "--arm=no"]);
     assert!(code == 0 && said.contains("WHAT WILL HAPPEN"), "{code}: {said}");
+
     let (code, said, _) = host.setup(&answers);
     assert!(code == 0 && said.contains("spot is active") && !said.contains("Step 2"), "{said}");
 }
@@ -429,11 +454,13 @@ fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
     const DROP_IN: &str = "units/spot.service.d/spot-setup-raw-frames.conf";
     let host = Host::of(WORLD_WITH_GUESTS);
     let setup = |answers: &[&str]| host.setup(&[answers, &["--test-wake=no", "--arm=no"]].concat());
+
     // No interface is in this subnet, so nothing is sent there.
     let (code, said, _) =
         setup(&["--connect=yes", "--accept=yes", "--door=desktop=203.0.113.7:3389"]);
     assert!(code == 2 && said.contains("--raw-frames yes"), "{code}: {said}");
     assert!(said.contains("    AmbientCapabilities=CAP_NET_RAW\n"), "{said}");
+
     let (code, said, ran) = setup(&["--raw-frames=no"]);
     assert!(code == 0 && ran.is_empty() && !host.home.path("units").exists(), "{code}: {said}");
 
@@ -446,6 +473,7 @@ fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
     assert_eq!((code, ran.as_str()), (0, "systemctl daemon-reload\nsystemctl restart spot\n"));
     assert!(host.text(DROP_IN).contains("\nAmbientCapabilities=CAP_NET_RAW\n"), "{said}");
     assert!(said.contains(&format!("    rm {DROP_IN};")), "{said}");
+
     let (code, said, ran) = setup(&[]);
     assert!(code == 0 && ran.is_empty(), "{code}: {said}");
 }
@@ -483,6 +511,7 @@ fn in_a_guest_the_risk_of_a_power_cut_is_shown_before_the_question_about_arming(
     let host =
         Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
     fs::remove_dir_all(host.home.path("pve")).expect("removed");
+
     let access = [&host.fingerprint, "--token-file=secret", "--here=100", "--connect=yes"];
     let (code, said, _) = host.setup(&[&access[..], &["--accept=yes", "--test-wake=no"]].concat());
     assert!(code == 2 && said.contains("--arm yes"), "{code}: {said}");
@@ -521,6 +550,7 @@ fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
 fn a_host_that_has_joined_is_added_and_one_that_has_left_is_named() {
     let host = Host::of(WORLD_WITH_GUESTS);
     host.setup(&["--connect=yes", "--accept=no"]);
+
     // The files are from a time when the cluster had `old` instead of host3.
     let config = host.text("etc/spot.yaml").replace("  host3:", "  old:");
     let url = host.options.last().and_then(|option| option.rsplit('=').next()).expect("of host3");
@@ -537,6 +567,7 @@ policies:
   - { name: mine, hosts: [host2, old], run: [{ from: "06:15", for: 3h }] }
 "#;
     fs::write(host.home.path(POLICY_FILE), policy).expect("written");
+
     let (code, said, _) = host.setup(&UNTESTED);
     assert!(code == 0 && said.contains("host3 has joined"), "{code}: {said}");
     for part in
@@ -545,12 +576,14 @@ policies:
         assert!(said.contains(part), "{part}: {said}");
     }
     assert!(host.text("etc/spot.yaml").contains(&format!("host3: {{ url: \"{url}\"")));
+
     // A later change of one choice keeps the owner's lines too.
     assert_eq!(host.setup(&["--yes", "--test-wake=no", "--watts=host3=50"]).0, 0);
     let saved = host.text(POLICY_FILE);
     for line in policy.lines().chain(["a8:a1:59:00:00:03", "host3-in-use"]) {
         assert!(saved.contains(line), "{line}: {saved}");
     }
+
     let (code, said, _) = host.setup(&["--yes"]);
     assert!(code == 0 && said.contains("old is no longer in") && !said.contains("ERROR"), "{said}");
 }
@@ -568,6 +601,7 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     assert!(
         host.home.run(&["doctor"]).1.contains("pvenode config set --wakeonlan a8:a1:59:00:00:02")
     );
+
     let (code, said) = host.home.run(&["check", "--live"]);
     assert!(code == 0 && !said.contains("warning"), "{said}");
 
@@ -575,6 +609,7 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     let (_, said, _) = host.setup(&UNTESTED);
     assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
     assert!(!said.contains(&now().strftime("%Y-%m-%dT").to_string()), "local times: {said}");
+
     let (_, said, _) = host.setup(&["--yes", "--test-in-use", "--test-wake=no"]);
     assert!(said.contains("wakes host2.") && !said.contains("cannot be tested"), "{said}");
     assert!(said.contains("pveum user token remove spot@pve spot"), "{said}");
@@ -608,11 +643,13 @@ fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk(
     let guest = "guests:\n  - { vmid: 100, kind: vm, host: host1, ha: started }";
     let host =
         Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
+
     let (code, said, _) = host.setup(&UNTESTED);
     assert!(
         code == 1 && said.contains("HA resets") && said.contains("--spare 0"),
         "{code}: {said}"
     );
+
     let proposal = || host.home.run(&["advise", "--yes", "--json"]).1;
     assert!(proposal().contains("spare: 1"));
     let (code, said, _) = host.setup(&["--yes", "--test-wake=no", "--spare=0"]);
@@ -630,6 +667,7 @@ fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
         let world = WORLD.replace("wol: disarmed", "wol: armed");
         let host = Host::of(&format!("{world}script: [{{ after: 1s, {task} }}]"));
         host.home.write("run-options", &format!("--clock {:.0}@20", now()));
+
         let (_, said, _) = host.setup(&["--yes", "--arm=no"]);
         assert!(said.contains(words), "{said}");
         assert!(said.contains("The setup waits") && !said.contains("has not passed"), "{said}");

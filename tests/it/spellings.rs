@@ -201,6 +201,7 @@ policies:
 "
         .into(),
     );
+
     for (day, open) in [(23, [true; 3]), (24, [false, true, true]), (25, [false; 3])] {
         let at = |time: &str| format!("2026-12-{day}T{time}:00Z").parse().expect("a time");
         let host = |name: &str| home.opening(&name.into(), at("09:00"), &[]).is_some();
@@ -208,6 +209,7 @@ policies:
         assert_eq!([host("host2"), host("host3"), guest], open, "December {day}");
         assert!(home.quiet_now(&"host2".into(), at("01:30")).is_some(), "December {day}");
     }
+
     let faults = reading("except: 12-25\nhosts: { host1: { tier: low } }\n".into()).faults;
     assert!(
         matches!(&faults[..], [fault] if fault.message.contains("has no effect")),
@@ -220,8 +222,10 @@ fn here(path: &str) -> PathBuf {
 }
 
 fn files(folder: &str) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(here(folder)).expect("a folder of this test");
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
+    let mut paths: Vec<PathBuf> = std::fs::read_dir(here(folder))
+        .expect("a folder of this test")
+        .map(|entry| entry.expect("an entry").path())
+        .collect();
     paths.sort();
     assert!(!paths.is_empty());
     paths
@@ -256,13 +260,15 @@ fn common_files_are_accepted_or_refused_with_the_right_cause() {
         ("zone-PST.yaml", 1, 1, "America/Los_Angeles"),
         ("zone-Z.yaml", 1, 1, "UTC"),
     ] {
-        let (exit, told) = checked(&here("policies").join(name));
-        assert_eq!(exit, Some(code), "{name}: {told}");
+        let (exit, output) = checked(&here("policies").join(name));
+        assert_eq!(exit, Some(code), "{name}: {output}");
         let place = format!(",line={line},");
-        let found =
-            told.lines().any(|annotation| annotation.contains(&place) && annotation.contains(says));
-        assert!(found || line == 0 && told.is_empty(), "{name}: {told}");
+        let found = output
+            .lines()
+            .any(|annotation| annotation.contains(&place) && annotation.contains(says));
+        assert!(found || line == 0 && output.is_empty(), "{name}: {output}");
     }
+
     assert_eq!(files("policies").len(), 14, "each has its row");
 }
 
@@ -275,9 +281,9 @@ fn a_policy_file_is_read_or_reported() {
     ] {
         let found = read_folder(&here("folders").join(folder));
         assert_eq!(found.names().len(), names, "{folder}");
-        let (exit, told) = checked(&here("folders").join(folder));
-        assert!(exit == Some(0) && told.contains(unread), "{folder}: {told}");
-        assert_eq!(told.is_empty(), unread.is_empty(), "{folder}: {told}");
+        let (exit, output) = checked(&here("folders").join(folder));
+        assert!(exit == Some(0) && output.contains(unread), "{folder}: {output}");
+        assert_eq!(output.is_empty(), unread.is_empty(), "{folder}: {output}");
     }
 }
 
@@ -288,6 +294,7 @@ fn a_corosync_conf_is_read_unchanged() {
         let output = spot(&["quorum", "--what-if", &shown, "--json"]);
         let complaint = String::from_utf8_lossy(&output.stderr).into_owned();
         assert!(output.status.success(), "{shown}: {complaint}");
+
         let steps: serde_json::Value = serde_json::from_slice(&output.stdout).expect("it is JSON");
         let views = steps[0]["views"].as_object().expect("its hosts are up");
         let text = std::fs::read_to_string(&file).expect("a text");
@@ -304,6 +311,7 @@ fn a_world_file_may_begin_with_a_byte_order_mark() {
         .stdout(Stdio::piped())
         .spawn()
         .expect("it runs");
+
     let mut first = String::new();
     let out = served.stdout.take().expect("it is piped");
     BufReader::new(out).read_line(&mut first).expect("it says something");
@@ -323,6 +331,7 @@ price: { per_kwh: 0.32, currency: EUR }
 notices: [{ webhook: "http://127.0.0.1:8011/", quiet: { from: "08:00", to: "18:00" } }]
 dead_man: { url: "http://127.0.0.1:8012/", every: 90m }
 "#;
+
     let folder = tempfile::tempdir().expect("a folder");
     let place = folder.path().join("spot.yaml");
     std::fs::write(folder.path().join("token"), "secret\n").expect("written");
@@ -331,6 +340,7 @@ dead_man: { url: "http://127.0.0.1:8012/", every: 90m }
         std::fs::write(&place, text.replace("PIN", &pin)).expect("written");
         Config::read_without_secrets(&place)
     };
+
     let plain = read(PLAIN).expect("nothing is wrong with it");
     for (old, new) in [
         ("https://192.168.1.11:8006", "https://192.168.1.11:8006/#v1:0:18:4:::::::"),

@@ -18,9 +18,11 @@ fn host(id: NodeId) -> HostName {
 }
 
 fn conf(votes: &[u32], quorum: &QuorumConf, device: Option<DeviceSection>) -> Conf {
-    let nodes =
-        (1..).zip(votes).map(|(id, votes)| (id, NodeConf { name: host(id), votes: *votes }));
-    Conf { nodes: nodes.collect(), quorum: quorum.clone(), device }
+    let nodes = (1..)
+        .zip(votes)
+        .map(|(id, votes)| (id, NodeConf { name: host(id), votes: *votes }))
+        .collect();
+    Conf { nodes, quorum: quorum.clone(), device }
 }
 
 /// The evidence that a member's report would contain.
@@ -43,6 +45,7 @@ fn evidence(model: &Model, member: &Member) -> Evidence {
         device.is_some().then(|| column.to_owned())
     };
     let cast = member.total() - member.table().map(|(_, votes, _)| votes).sum::<u32>();
+
     Evidence {
         expected: member.expected(),
         highest_expected: member.expected(),
@@ -97,11 +100,12 @@ const SECONDS: Duration = Duration::from_secs(15);
 
 /// Checks every set of stops in this running cluster: all at once and one by one, by clean
 /// shutdowns and by a crash.
-fn judge(model: &Model, told: &str, count: &mut Count) {
+fn judge(model: &Model, label: &str, count: &mut Count) {
     // The gate refuses earlier if a host is not quorate.
     if !all_quorate(model) {
         return;
     }
+
     let up = model.up();
     for mask in 1..1u32 << 5 {
         let stops = of_mask(mask, &up);
@@ -111,6 +115,7 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
         {
             continue;
         }
+
         let stay: BTreeSet<NodeId> = up.difference(&stops).copied().collect();
         let mut ends = [model.clone(), model.clone(), model.clone(), model.clone()];
         ends[0].set_up(&stay);
@@ -127,6 +132,7 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
             let later = ends[3].now() + SECONDS;
             ends[3].pass_until(later);
         }
+
         let kept = ends.iter().all(all_quorate);
         let verdict = tallied(model, &stops);
         match (verdict.keeps(0), kept) {
@@ -135,7 +141,7 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
                 let which: Vec<bool> = ends.iter().map(all_quorate).collect();
                 count
                     .wrong
-                    .push(format!("{told}: up {up:?} less {stops:?}: {verdict:?} {which:?}"));
+                    .push(format!("{label}: up {up:?} less {stops:?}: {verdict:?} {which:?}"));
             }
             (false, kept) => {
                 count.refused += 1;
@@ -148,22 +154,24 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
 /// Every set of running hosts in this cluster, reached in two ways.
 fn judge_cluster(conf: &Conf, server: bool, count: &mut Count) {
     let all: BTreeSet<NodeId> = conf.nodes.keys().copied().collect();
-    let told = |way: &str| {
+    let label = |way: &str| {
         let votes: Vec<u32> = conf.nodes.values().map(|node| node.votes).collect();
         format!("{votes:?} {:?} {:?} server {server} {way}", conf.quorum, conf.device)
     };
+
     for mask in 1..1u32 << all.len() {
         let live = of_mask(mask, &all);
         let mut booted = Model::new(conf.clone());
         booted.set_server(server);
         booted.set_up(&live);
-        judge(&booted, &told("booted"), count);
+        judge(&booted, &label("booted"), count);
+
         let mut shrunk = Model::new(conf.clone());
         shrunk.set_up(&all);
         shrunk.set_server(server);
         shrunk.set_up(&live);
         shrunk.pass_until(SECONDS);
-        judge(&shrunk, &told("shrunk"), count);
+        judge(&shrunk, &label("shrunk"), count);
     }
 }
 
@@ -214,6 +222,7 @@ fn stops_that_the_cautious_rule_allows_leave_all_survivors_quorate() {
             }
         }
     }
+
     report(&count);
 }
 
@@ -245,6 +254,7 @@ fn no_quorum_option_makes_a_safe_stop_lose_quorum() {
             }
         }
     }
+
     report(&count);
 }
 
@@ -256,9 +266,11 @@ fn rings(model: &Model) -> BTreeSet<BTreeSet<NodeId>> {
 /// Applies one random event to the cluster.
 fn random_event(model: &mut Model, random: &mut fastrand::Rng) {
     let all: Vec<NodeId> = model.conf().nodes.keys().copied().collect();
-    let mut some =
+    let mut random_subset =
         || -> BTreeSet<NodeId> { all.iter().copied().filter(|_| random.bool()).collect() };
-    let (group, other) = (some(), some());
+    let group = random_subset();
+    let other = random_subset();
+
     match random.u32(0..6) {
         0 | 1 => {
             model.set_up(&group.union(&other).copied().collect());
@@ -271,6 +283,7 @@ fn random_event(model: &mut Model, random: &mut fastrand::Rng) {
         4 => model.heal(),
         _ => model.set_server(random.bool()),
     }
+
     let later = model.now() + SECONDS;
     model.pass_until(later);
 }
@@ -291,10 +304,12 @@ fn votes_are_counted_once_and_only_one_partition_is_quorate() {
             votes: Some(random.u32(1..4)),
         });
         let mut model = Model::new(conf(&votes, &QuorumConf::default(), device));
+
         for step in 0..STEPS {
             let before = model.views();
             random_event(&mut model, &mut random);
-            let told = format!("seed {seed}, step {step}: {votes:?} {device:?}");
+            let label = format!("seed {seed}, step {step}: {votes:?} {device:?}");
+
             let own = |id: &NodeId| votes[*id as usize - 1];
             let mut counted = 0;
             for ring in rings(&model) {
@@ -302,12 +317,16 @@ fn votes_are_counted_once_and_only_one_partition_is_quorate() {
                 counted += sum;
                 for (id, member) in model.members().filter(|(id, _)| ring.contains(id)) {
                     let seen: u32 = member.table().map(|(_, votes, _)| votes).sum();
-                    assert_eq!(seen, sum, "{told}: n{id} of {ring:?}");
+                    assert_eq!(seen, sum, "{label}: n{id} of {ring:?}");
                     let extra = member.total() - sum;
-                    assert!(extra == 0 || device.is_some_and(|d| d.votes == Some(extra)), "{told}");
+                    assert!(
+                        extra == 0 || device.is_some_and(|d| d.votes == Some(extra)),
+                        "{label}"
+                    );
                 }
             }
-            assert_eq!(counted, model.up().iter().map(own).sum::<u32>(), "{told}");
+            assert_eq!(counted, model.up().iter().map(own).sum::<u32>(), "{label}");
+
             let ruling = rings(&model)
                 .iter()
                 .filter(|ring| model.members().any(|(id, m)| ring.contains(&id) && m.quorate()))
@@ -316,16 +335,17 @@ fn votes_are_counted_once_and_only_one_partition_is_quorate() {
             // others. A ring that boots may find them cast for another ring; then two rings may be
             // quorate.
             let lms = device.is_some_and(|device| device.algorithm == Algorithm::Lms);
-            assert!(lms || ruling <= 1, "{told}: two rings are quorate: {:?}", model.views());
+            assert!(lms || ruling <= 1, "{label}: two rings are quorate: {:?}", model.views());
+
             for (id, view) in model.views() {
                 let all: u32 = votes.iter().sum();
                 let least = if device.is_none() { all } else { all.max(view.total) };
-                assert!(view.expected >= least, "{told}: n{id} expects {}", view.expected);
-                assert!(device.is_some() || view.expected == all, "{told}: n{id}");
+                assert!(view.expected >= least, "{label}: n{id} expects {}", view.expected);
+                assert!(device.is_some() || view.expected == all, "{label}: n{id}");
                 // While a member runs, no event here lowers its expected votes below those of the
                 // file.
                 let was = before.get(&id).map_or(0, |was| was.expected.min(all));
-                assert!(view.expected >= was, "{told}: n{id} forgot");
+                assert!(view.expected >= was, "{label}: n{id} forgot");
             }
         }
     }
@@ -339,6 +359,7 @@ fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
             let all = model.conf().nodes.keys().copied().collect();
             model.set_up(&all);
             model.set_up(&all.difference(&off.iter().copied().collect()).copied().collect());
+
             let shown: BTreeMap<HostName, Evidence> =
                 model.members().map(|(id, member)| (host(id), evidence(&model, member))).collect();
             let views = shown.iter().map(|(host, evidence)| (host.clone(), evidence)).collect();
@@ -348,10 +369,12 @@ fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
         };
     let hosts =
         |ids: &[NodeId]| ids.iter().map(|id| NextFailure::Host(host(*id))).collect::<Vec<_>>();
+
     assert_eq!(foretold(&[3, 1, 1], None, &[], &[]), hosts(&[1]));
     assert_eq!(foretold(&[1, 1, 1], None, &[], &[]), hosts(&[]));
     assert_eq!(foretold(&[1, 1, 1], None, &[], &[3]), hosts(&[1, 2]));
     assert_eq!(foretold(&[1, 1, 1], None, &[3], &[]), hosts(&[1, 2]));
+
     let half = Some(DeviceSection { algorithm: Algorithm::Ffsplit, votes: Some(1) });
     assert_eq!(foretold(&[1, 1], half, &[], &[]), hosts(&[]));
     assert_eq!(
@@ -378,6 +401,7 @@ fn with_lms_and_wait_for_all_a_rejoining_host_may_wait_depending_on_message_orde
         model.set_up(&all);
         model.views()[&joiner]
     };
+
     let figures = |view: MemberReport| (view.expected, view.total, view.quorum, view.quorate);
     assert_eq!(figures(rejoined(3, 5)), (17, 16, 9, true), "it hears n4 and n1 after itself");
     assert_eq!(figures(rejoined(1, 5)), (17, 16, 9, false), "it hears itself last");
@@ -396,14 +420,17 @@ fn the_forecast_uses_the_node_ids_of_the_file() {
         ]),
         ..CorosyncConf::default()
     };
+
     let known = foresight::conf(&shown).expect("all of it is known");
     let names: Vec<(NodeId, &str)> =
         known.nodes.iter().map(|(id, node)| (*id, node.name.as_str())).collect();
     assert_eq!(names, [(2, "cellar"), (7, "attic")]);
+
     let mut model = Model::new(known);
     model.set_up(&BTreeSet::from([2, 7]));
     model.set_up(&BTreeSet::from([7]));
     assert!(all_quorate(&model), "the tie goes to number 7");
+
     // Without a known ID there is no prediction, because a made-up one could be wrong.
     let without = CorosyncConf { ids: BTreeMap::from([("attic".to_owned(), 7)]), ..shown };
     assert_eq!(foresight::conf(&without), None);

@@ -25,12 +25,12 @@ impl Hooks for Reader {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        for kept in &turn.report.entries {
-            self.times.borrow_mut().take(kept.at, &kept.entry);
+        for stored in &turn.report.entries {
+            self.times.borrow_mut().take(stored.at, &stored.entry);
         }
         *self.last.borrow_mut() = Some(Published::clone(&turn.report.published));
         lasts
@@ -47,6 +47,7 @@ fn play(story: &str) -> (Published, OnTimes) {
     let file = PolicyFile { name: "week.yaml".into(), text: story.into() };
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
+
     let reader = Rc::new(Reader::default());
     drop(block_on_local(play::play(story.home(), &reader)));
     (reader.last.take().expect("a turn"), reader.times.take())
@@ -90,10 +91,13 @@ expect:
 #[test]
 fn hours_are_attributed_to_the_window_and_to_the_vote_in_the_past_and_in_the_plan() {
     let week = week_after(TURNS);
-    let (host2, host3) = (host(&week, "host2"), host(&week, "host3"));
+    let host2 = host(&week, "host2");
+    let host3 = host(&week, "host3");
+
     assert!(minutes(host3, OnKind::Schedule).abs_diff(240) <= 2, "{:#?}", host3.causes);
     assert_eq!(host3.causes[0].energy().as_deref(), Some("0.4 kWh"));
     assert_eq!(host2.causes[0].energy(), None, "its policy has no watts");
+
     for (periods, day) in [(&host2.past, "05"), (&host2.planned, "06"), (&host2.planned, "11")] {
         assert_eq!(kind_at(periods, &format!("2026-01-{day}T11:00:00Z")), None, "on the {day}");
         assert_eq!(kind_at(periods, &format!("2026-01-{day}T14:00:00Z")), Some(OnKind::Vote));
@@ -134,6 +138,7 @@ expect:
   - { at: "Mon 14:00", on: [host2] }
 "#,
     );
+
     let change = week.saves_most.as_ref().expect("a change");
     assert!(change.sentence.starts_with("host2 was on for 3."), "{}", change.sentence);
     assert!(change.sentence.contains("103") && !change.remedy.is_empty(), "{change:?}");
@@ -142,15 +147,18 @@ expect:
 /// When a host is planned to be on until Wednesday. Open periods are in brackets.
 fn planned(week: &Week, name: &str) -> Vec<String> {
     let end: Timestamp = "2026-01-07T00:00:00Z".parse().expect("an instant");
-    let periods = &host(week, name).planned;
-    let unbroken =
-        periods.chunk_by(|period, next| (period.until, period.open) == (next.from, next.open));
     let describe = |periods: &[WeekPeriod]| {
         let [from, until] = [periods[0].from, periods[periods.len() - 1].until.min(end)]
             .map(|at| at.strftime("%a %H:%M").to_string());
         if periods[0].open { format!("({from} to {until})") } else { format!("{from} to {until}") }
     };
-    unbroken.filter(|periods| periods[0].from < end).map(describe).collect()
+
+    host(week, name)
+        .planned
+        .chunk_by(|period, next| (period.until, period.open) == (next.from, next.open))
+        .filter(|periods| periods[0].from < end)
+        .map(describe)
+        .collect()
 }
 
 #[test]
@@ -174,6 +182,7 @@ ends: Mon 08:05
 expect: []
 "#,
     );
+
     assert_eq!(planned(&week, "host2"), ["Mon 08:05 to Wed 00:00"]);
     assert_eq!(planned(&week, "host3"), ["Mon 17:00 to Mon 23:30", "Tue 17:00 to Tue 23:30"]);
 }
@@ -216,9 +225,10 @@ fn no_window_and_no_wake_is_announced_for_a_host_that_is_kept_off() {
     {
         let events = format!("events: [{{ at: Mon 08:02, {command}, yes: true }}]");
         let (published, _) = play(&MORNINGS.replace("events: []", &events));
+
         let policy = published.policy.as_deref().expect("a policy");
         let agenda = Agenda::of(policy, &[], None, published.status.at, 2).with_hours(&published);
-        let marks = Vec::from_iter(agenda.windows.iter().map(|window| window.paused));
+        let marks: Vec<_> = agenda.windows.iter().map(|window| window.paused).collect();
         assert_eq!(marks, [0, 1, 2, 3].map(|nth| nth < paused), "{command}");
         let last_paused = agenda.windows[paused - 1].opens;
         assert!(
@@ -256,6 +266,7 @@ ends: Mon 08:05
 expect: []
 "#,
     );
+
     assert_eq!(planned(&week, "host3"), ["Mon 12:00 to Mon 14:00", "(Tue 10:00 to Tue 16:00)"]);
 }
 
@@ -282,6 +293,7 @@ ends: Mon 17:55
 expect: []
 "#,
     );
+
     let periods = &host(&week, "host2").planned;
     assert_eq!(kind_at(periods, "2026-01-06T01:40:00Z"), Some(OnKind::Switching));
     assert_eq!(kind_at(periods, "2026-01-06T07:40:00Z"), Some(OnKind::Switching));
@@ -311,6 +323,7 @@ ends: Mon 08:30
 expect: []
 "#,
     );
+
     assert_eq!(planned(&week, "host2"), [""; 0]);
     assert_eq!(host(&week, "host3").planned[0].kind, OnKind::Guests, "its window is paused");
 }
@@ -335,6 +348,7 @@ ends: Mon 08:05
 expect: []
 "#,
     );
+
     assert_eq!(planned(&week, "host3"), ["Mon 09:00 to Mon 13:19", "Tue 09:00 to Tue 13:19"]);
 }
 
@@ -365,7 +379,9 @@ events: [{ at: Mon 08:02, down: filer, yes: true }]
 ends: Mon 08:05
 expect: []
 "#;
+
     assert_eq!(planned(&week_after(story), "filer")[0], "Mon 09:00 to Mon 12:00");
+
     let timed = story.replace("down: filer", "down: filer, for: 12h");
     assert_eq!(planned(&week_after(&timed), "filer"), ["Tue 09:00 to Tue 12:00"]);
 }

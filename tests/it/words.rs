@@ -36,8 +36,12 @@ fn every_code_has_a_message() {
     // The service words these itself.
     use BlockCode::{HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble};
     let without_row = [HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble];
-    let blocks = BlockCode::KNOWN.iter().filter(|code| !without_row.contains(code));
-    let blocks = blocks.map(BlockCode::as_str).filter(|code| !has(&all, code));
+
+    let blocks = BlockCode::KNOWN
+        .iter()
+        .filter(|code| !without_row.contains(code))
+        .map(BlockCode::as_str)
+        .filter(|code| !has(&all, code));
     let reasons =
         ReasonCode::KNOWN.iter().map(ReasonCode::as_str).filter(|code| !has(REASONS, code));
     assert_eq!(blocks.chain(reasons).collect::<Vec<_>>(), Vec::<&str>::new());
@@ -51,6 +55,7 @@ fn sentences_of_the_page_mark_their_commands() {
         if name == QUOTED {
             continue;
         }
+
         let text = format!("{sentence}; {remedy}").replace("[until spot", "[spot");
         for verb in Verb::ALL {
             let command = format!("spot {} {{host}}", verb.cli_name());

@@ -30,6 +30,7 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
     let home = Home::without_policy(WORLD, SPEED).with_env("COLUMNS", "100");
     let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["5", "more", "", "q"]);
     assert_eq!(code, 0, "{out}{err}");
+
     let (first, again) = out.rsplit_once("\nWHAT HAS CHANGED").expect("two screens");
     snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
     let again = again.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -96,8 +97,10 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
     let home = Home::without_policy(&format!("qdevice: {{ algorithm: lms }}{WORLD}"), SPEED);
     let (code, said) = home.run(&["advise", "--yes"]);
     assert!(code == 0 && said.contains("only once spot knows where the QDevice runs"), "{said}");
+
     let (code, said) = home.run(&["advise", "--qnetd", "pi"]);
     assert!(code == 2 && said.contains("--qnetd: `pi` is neither a host nor"), "{said}");
+
     let (code, out, err) = typed(&home, &["router", ""]);
     assert!(code == 0 && out.contains("Its server runs in router (100)."), "{out}{err}");
     assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: 100 }"));
@@ -117,13 +120,14 @@ fn the_steps_that_revert_a_change_are_complete_and_apart_from_those_that_apply_i
     assert!(apply.contains("of host1 to 3") && !apply.contains("of host1 to 1"), "{apply}");
 
     let (_, said) = home.run(&["quorum", "--advise"]);
-    let reverts = Vec::from_iter(said.split("\n  To revert the change later\n  1. ").skip(1));
+    let reverts: Vec<_> = said.split("\n  To revert the change later\n  1. ").skip(1).collect();
     let [of_votes, of_qdevice] = reverts[..] else { panic!("one for each remedy: {said}") };
     let (of_votes, _) = of_votes.split_once("Alternative").expect(&said);
     for part in [" up --all", "of host1 to 1", "mv /etc/pve/corosync.conf.new", "Total votes: 3"] {
         assert!(of_votes.contains(part), "{part}: {said}");
     }
     assert!(of_qdevice.contains("pvecm qdevice remove") && !of_qdevice.contains("nano"), "{said}");
+
     let mut backups = said.lines().filter(|line| line.ends_with("corosync.conf.bak"));
     assert!(backups.clone().count() > 1 && backups.all(|line| line.contains("--backup=numbered")));
 }
@@ -150,9 +154,12 @@ fn doctor_warns_of_uneven_votes_only_if_a_shared_storage_can_hold_guest_disks() 
             Home::of(&world.replace("'backup,iso'", content), "hosts: { host1: { tier: low } }");
         let (_, out, err) = home.spot(&["doctor", "--json"]);
         let report: serde_json::Value = serde_json::from_str(&out).expect(&err);
-        let mut checks = report["checks"].as_array().expect("a list").iter();
-        let check = checks.find(|check| check["code"] == "uneven_votes").expect("it is checked");
+
+        let checks = report["checks"].as_array().expect("a list");
+        let check =
+            checks.iter().find(|check| check["code"] == "uneven_votes").expect("it is checked");
         assert_eq!(check["state"], state, "{check}");
+
         let (_, advice) = home.run(&["quorum", "--advise"]);
         assert_eq!(advice.contains("Use one vote for every host"), state == "warning", "{advice}");
     }

@@ -77,6 +77,7 @@ impl Client {
              dashboard: {{ env: OF_READER, read_only: true }}\n"
         ));
         home.serve("2026-11-23T06:30:00Z");
+
         let mut api = Client { home, description: Value::Null };
         api.description = api.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
         let mut watch = api.remote(READER);
@@ -92,18 +93,23 @@ impl Client {
     pub fn send(&self, method: &str, path: &str, token: &str, body: &str) -> Answer {
         let answer = self.send_undescribed(method, path, token, body);
         let place = format!("{method} {path}: {} {} {}", answer.status, answer.kind, answer.body);
+
         let parts: Vec<&str> = path.split('?').next().unwrap_or_default().split('/').collect();
         let fits = |known: &str| {
             let known: Vec<&str> = known.split('/').collect();
-            let same = |(known, part): (&&str, &&str)| known == part || known.starts_with('{');
-            known.len() == parts.len() && known.iter().zip(&parts).all(same)
+            known.len() == parts.len()
+                && known
+                    .iter()
+                    .zip(&parts)
+                    .all(|(known, part)| known == part || known.starts_with('{'))
         };
-        let mut paths = self.description["paths"].as_object().expect("paths").iter();
-        let (_, item) = paths.find(|(known, _)| fits(known)).expect(&place);
+        let paths = self.description["paths"].as_object().expect("paths");
+        let (_, item) = paths.iter().find(|(known, _)| fits(known)).expect(&place);
         let mut described = item[method]["responses"].get(answer.status.to_string()).expect(&place);
         if let Some(target) = described["$ref"].as_str() {
             described = self.description.pointer(&target[1..]).expect(target);
         }
+
         let Some(content) = described.get("content") else {
             assert!(answer.body.is_empty(), "{place}");
             return answer;
@@ -122,8 +128,8 @@ impl Client {
     pub fn send_undescribed(&self, method: &str, path: &str, token: &str, body: &str) -> Answer {
         let mut stream = TcpStream::connect(self.home.web_address()).expect("it listens");
         stream.set_read_timeout(Some(LIMIT)).expect("a limit");
-        let bearer = Some(token).filter(|token| !token.is_empty());
-        let bearer = bearer.map(|token| format!("Authorization: Bearer {token}\r\n"));
+
+        let bearer = (!token.is_empty()).then(|| format!("Authorization: Bearer {token}\r\n"));
         let request = format!(
             "{} {path} HTTP/1.1\r\nHost: spot\r\n{}Connection: close\r\nContent-Length: {}\r\n\
              Content-Type: application/x-www-form-urlencoded\r\n\r\n{body}",
@@ -132,12 +138,18 @@ impl Client {
             body.len()
         );
         stream.write_all(request.as_bytes()).expect("sent");
+
         let mut bytes = Vec::new();
         stream.read_to_end(&mut bytes).expect("an answer");
+
         let text = String::from_utf8_lossy(&bytes);
         let (head, body) = text.split_once("\r\n\r\n").expect("a head and a body");
-        let kind = head.lines().find_map(|line| line.strip_prefix("content-type: "));
-        let kind = kind.and_then(|kind| kind.split(';').next()).unwrap_or_default().to_owned();
+        let kind = head
+            .lines()
+            .find_map(|line| line.strip_prefix("content-type: "))
+            .and_then(|kind| kind.split(';').next())
+            .unwrap_or_default()
+            .to_owned();
         Answer { status: head[9..12].parse().expect("a status"), kind, body: body.to_owned() }
     }
 

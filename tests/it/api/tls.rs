@@ -21,6 +21,7 @@ fn pass_on(client: impl Read + Write, page: SocketAddr, heard: &Sender<String>) 
     let mut body = vec![0; length.unwrap_or(0)];
     client.read_exact(&mut body)?;
     heard.send(head.clone()).expect("the test listens");
+
     let mut page = TcpStream::connect(page)?;
     write!(page, "{}\r\nconnection: close\r\n\r\n", head.trim_end())?;
     page.write_all(&body)?;
@@ -37,14 +38,21 @@ fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
         fs::write(folder.path().join(file), made.cert.pem()).expect("written");
         made
     });
+
     let key = PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
     let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-    let tls = tls.expect("ring has them").with_no_client_auth();
-    let tls = Arc::new(tls.with_single_cert(vec![own.cert.der().clone()], key).expect("a pair"));
+    let tls = ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("ring has them")
+        .with_no_client_auth()
+        .with_single_cert(vec![own.cert.der().clone()], key)
+        .expect("a pair");
+    let tls = Arc::new(tls);
+
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let port = listener.local_addr().expect("it is bound").port();
-    let ((heard, requests), page) = (channel(), api.home.web_address());
+    let (heard, requests) = channel();
+    let page = api.home.web_address();
     std::thread::spawn(move || {
         for client in listener.incoming().map_while(Result::ok) {
             let connection = ServerConnection::new(tls.clone()).expect("a connection");
@@ -52,6 +60,7 @@ fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
             let _refused = pass_on(StreamOwned::new(connection, client), page, &heard);
         }
     });
+
     let status = |name: &str, trusted: &str| {
         run(spot()
             .current_dir(folder.path())
@@ -66,6 +75,7 @@ fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
         assert!(code == 2 && said.contains("is not accepted") && !said.contains(ANNA), "{said}");
     }
     assert_eq!(requests.try_recv().ok(), None);
+
     let (code, said) = status("localhost", "own.pem");
     assert!(code == 0 && said.contains("host3") && !said.contains("unencrypted"), "{said}");
     assert!(requests.try_recv().expect("a request").contains(ANNA));

@@ -13,9 +13,10 @@ fn play(story: &str) -> String {
 
 /// The notifications of a story that announce a power-off of host3.
 fn announcements(story: &str) -> Vec<String> {
-    let out = play(story);
-    let sent = out.lines().filter_map(|line| Some(line.split_once("notification ")?.1));
-    sent.filter(|message| message.contains("host3 will be powered off"))
+    play(story)
+        .lines()
+        .filter_map(|line| Some(line.split_once("notification ")?.1))
+        .filter(|message| message.contains("host3 will be powered off"))
         .map(str::to_owned)
         .collect()
 }
@@ -24,9 +25,11 @@ fn announcements(story: &str) -> Vec<String> {
 fn the_end_of_use_is_announced_but_a_short_pause_is_not() {
     let sent = announcements("busy-guest-ends-after-twenty-quiet-minutes");
     // The pause from 21:10 lasts for 15 of the 20 quiet minutes, and the one from 21:40 for seven.
-    let ends =
-        sent.iter().map(|message| message.strip_prefix("(remark) host3 will be powered off at "));
-    let ends: Vec<_> = ends.map(|rest| rest.map(|rest| &rest[..5])).collect();
+    let ends: Vec<_> = sent
+        .iter()
+        .map(|message| message.strip_prefix("(remark) host3 will be powered off at "))
+        .map(|rest| rest.map(|rest| &rest[..5]))
+        .collect();
     assert_eq!(ends, [Some("21:30"), Some("22:20")], "{sent:?}");
 }
 

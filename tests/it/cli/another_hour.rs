@@ -24,15 +24,21 @@ hosts:
 
 /// Takes messages as an ntfy server does.
 fn ntfy() -> (SocketAddr, Receiver<Value>) {
-    let (server, (heard, messages)) =
-        (TcpListener::bind("127.0.0.1:0").expect("a port"), channel());
+    let server = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let (heard, messages) = channel();
     let at = server.local_addr().expect("it is bound");
     std::thread::spawn(move || {
         for peer in server.incoming().map_while(Result::ok) {
             let mut reader = BufReader::new(&peer);
-            let head = reader.by_ref().lines().map_while(Result::ok);
-            head.take_while(|line| !line.is_empty()).for_each(drop);
+            // The headers are skipped.
+            reader
+                .by_ref()
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|line| !line.is_empty())
+                .for_each(drop);
             let body = serde_json::Deserializer::from_reader(reader).into_iter::<Value>().next();
+
             // The service or the test may have ended.
             let _gone = (&peer).write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
             let _over = body.and_then(Result::ok).map(|body| heard.send(body));
@@ -46,6 +52,7 @@ pub fn request(page: SocketAddr, method: &str, path: &str) -> String {
     stream.set_read_timeout(Some(LIMIT)).expect("a limit");
     let head = "Host: spot.example.org\r\nConnection: close\r\nContent-Length: 0";
     write!(stream, "{method} {path} HTTP/1.1\r\n{head}\r\n\r\n").expect("sent");
+
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("an answer");
     answer
@@ -64,8 +71,10 @@ fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else()
         )
     });
     let service = home.service();
-    let mut sent = std::iter::from_fn(|| messages.recv_timeout(LIMIT).ok());
-    let action = sent.find_map(|message| message["actions"].get(0).cloned()).expect("a button");
+
+    let action = std::iter::from_fn(|| messages.recv_timeout(LIMIT).ok())
+        .find_map(|message| message["actions"].get(0).cloned())
+        .expect("a button");
     assert_eq!(action["label"], "Keep host2 on for another hour");
     let link = action["url"].as_str().expect("a link");
     let path = link.strip_prefix("https://spot.example.org").expect("it leads to the page");
@@ -77,6 +86,7 @@ fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else()
     assert!(fetched.contains("Another hour for host2?"), "{fetched}");
     assert!(request(page, "POST", &format!("{path}0")).starts_with("HTTP/1.1 410"));
     assert_eq!(holder(), Value::Null);
+
     let used = request(page, "POST", path);
     assert!(used.starts_with("HTTP/1.1 200") && used.contains("host2 will be on"), "{used}");
     assert_eq!(holder(), "the notification link");

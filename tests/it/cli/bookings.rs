@@ -8,9 +8,11 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
     let home = Home::new();
     let _service = home.service();
     let book = |from| home.spot(&["down", "host2", "--from", from, "--for", "2h"]);
+
     let (code, reply, err) = book("tomorrow 19:30");
     assert!(code == 0 && reply.contains("the schedule office-hours"), "{reply}{err}");
     assert_eq!(book("tomorrow 6:00").0, 0);
+
     for (arguments, why) in [
         (&["--from", "2020-01-01", "--for", "2h"][..], "give a later time"),
         (&["--from", "tomorrow 9:00", "--until", "tomorrow 8:00"], "give a later time"),
@@ -19,16 +21,19 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
         let (code, _, err) = home.spot(&[&["down", "host2"], arguments].concat());
         assert!(code == 2 && err.contains(why), "{arguments:?}: {err}");
     }
+
     for command in ["undo", "release"] {
         let (code, _, err) = home.spot(&[command, "host2"]);
         assert!(code == 1 && err.contains("undo host2 --from"), "{err}");
     }
+
     for command in ["status", "agenda"] {
         assert_eq!(home.spot(&[command]).1.matches("host2 off from").count(), 2, "{command}");
         Shape::named(command).holds(&home.json(&[command, "--json"]));
     }
     let (_, later, _) = home.spot(&["agenda", "--from", "2026-11-24"]);
     assert!(later.contains("19:30 until") && !later.contains("off from 19:30"), "{later}");
+
     let cancel_tomorrow = || home.spot(&["undo", "host2", "--from", "2026-11-24"]).0;
     assert_eq!(cancel_tomorrow(), 1, "two bookings begin on that day");
     let (_, beginning) = reply.trim().rsplit_once("undo host2 --from ").expect(&reply);
@@ -43,6 +48,7 @@ fn a_booking_that_has_moved_is_cancelled_by_its_first_host_and_its_date() {
     let home = Home::new();
     let mut service = home.service();
     let bookings = || home.json(&["status", "--json"])["bookings"].clone();
+
     let (code, said) =
         home.run(&["up", "--guest", "201", "--from", "tomorrow 9:00", "--for", "2h", "--yes"]);
     assert!(code == 0 && bookings()[0]["host"] == "host3", "{said}");
@@ -62,8 +68,12 @@ fn release_asks_at_a_terminal_before_it_cancels_a_booking() {
     let book = || home.spot(&["up", "host3", "--from", "tomorrow 9:00", "--for", "2h", "--yes"]).0;
     let is_booked = || home.json(&["status", "--json"])["bookings"].to_string().contains("host3");
     let release = home.command(&["release", "host3"]);
-    let words = [release.get_program()].into_iter().chain(release.get_args());
-    let line = Vec::from_iter(words.map(|word| format!("'{}'", word.display()))).join(" ");
+    let line = std::iter::once(release.get_program())
+        .chain(release.get_args())
+        .map(|word| format!("'{}'", word.display()))
+        .collect::<Vec<_>>()
+        .join(" ");
+
     assert_eq!(book(), 0);
     for (answer, code, stays) in [("n", 1, true), ("y", 0, false)] {
         let mut talk = Talking::start(home.program("script").args(["-qefc", &line, "/dev/null"]));
@@ -72,6 +82,7 @@ fn release_asks_at_a_terminal_before_it_cancels_a_booking() {
         talk.answer(answer);
         assert_eq!((talk.ends().0, is_booked()), (code, stays), "{answer}");
     }
+
     // A script is not asked.
     assert_eq!(book(), 0);
     assert_eq!((home.spot(&["release", "host3"]).0, is_booked()), (0, false));
@@ -83,6 +94,7 @@ fn one_undo_takes_back_different_commands_for_two_hosts() {
     let _service = home.service();
     assert_eq!(home.spot(&["down", "host2", "--for", "48h", "--yes"]).0, 0);
     assert_eq!(home.spot(&["up", "host3", "--no-wait", "--yes"]).0, 0);
+
     let (code, out, err) = home.spot(&["undo", "host2", "host3"]);
     assert!(code == 0 && out.contains("host2 follows its schedule"), "{out}{err}");
     let status = home.json(&["status", "--json"]);
@@ -94,12 +106,15 @@ fn a_requested_guest_is_stopped_and_the_router_is_not() {
     let games = "guests:\n  - { vmid: 203, kind: vm, name: games, host: host1, state: stopped }";
     let home = Home::of(&WORLD.replace("guests:", games), &POLICY.replace("[100]", "[100, 203]"));
     let _service = home.service();
+
     let (code, out, err) = home.spot(&["up", "--guest", "games", "--yes"]);
     assert!(code == 0 && out.contains("guest games starts"), "{out}{err}");
+
     let (code, out, err) = home.spot(&["down", "--guest", "games", "--yes"]);
     assert_eq!(code, 0, "{out}{err}");
     assert_eq!(home.json(&["why", "games", "--json"])["guest"]["status"], "stopped");
     Shape::named("status").holds(&home.json(&["status", "--json"]));
+
     let (code, _, err) = home.spot(&["down", "--guest", "router", "--yes"]);
     assert!(code == 1 && err.contains("did not start it on request"), "{err}");
 }
@@ -114,6 +129,7 @@ fn yes_does_not_stop_the_guest_of_spot_of_the_qdevice_or_of_a_storage() {
     let home = Home::of(&WORLD.replace("guests:", more), &POLICY.replace("guests:", rules));
     home.configure(|config| config.replace("here: outside", "here: { vmid: 104 }"));
     let _service = home.service();
+
     for (guest, why) in [
         ("spot", "spot itself runs in it"),
         ("qnetd", "the server of the QDevice runs in it"),
@@ -132,6 +148,7 @@ fn down_names_the_running_guest_that_needs_this_one() {
     let rules = "guests:\n  - { match: { name: wiki }, needs: [104] }";
     let home = Home::of(&WORLD.replace("guests:", more), &POLICY.replace("guests:", rules));
     let _service = home.service();
+
     let (code, _, err) = home.spot(&["down", "--guest", "database", "--yes"]);
     assert!(code == 1 && err.contains("it is needed by") && !err.contains("in PVE"), "{err}");
 }
@@ -152,6 +169,7 @@ policies:
   - { name: night, hosts: [host3], run: [{ from: '00:00', for: 8h }] }";
     let home = Home::of(&world.replace("guests:", wiki), policy);
     let _service = home.service();
+
     let (_, out, err) = home.spot(&["down", "host2", "--from", "Wed 08:00", "--until", "18:00"]);
     for words in [
         "off from Wed 08:00 until Wed 18:00 (10 h)",
@@ -169,8 +187,10 @@ fn undo_does_not_guess_between_two_bookings_with_the_same_beginning() {
     for (command, length) in [("up", "1h"), ("down", "8h")] {
         assert_eq!(home.spot(&[command, "host3", "--from", "10:00", "--for", length]).0, 0);
     }
+
     let (code, _, err) = home.spot(&["undo", "host3", "--from", "10:00"]);
     assert!(code != 0 && err.contains("host3 on from") && err.contains("host3 off from"), "{err}");
+
     assert_eq!(home.spot(&["undo", "host3", "--from", "10:00", "--yes"]).0, 0);
     assert!(home.json(&["status", "--json"])["bookings"][0].is_null());
 }

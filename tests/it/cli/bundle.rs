@@ -13,9 +13,11 @@ doors: { secret-door: { guest: 201, idle: 25m, token: { file: door-token } } }\n
     let _service = home.service();
     assert_eq!(home.run(&["up", "host3", "--from", "9:00", "--for", "1h"]).0, 0);
     assert_eq!(home.run(&["down", "host2", "--from", "19:00", "--for", "4h"]).0, 0);
+
     let (code, said) = home.run(&["history", "--bundle", "home.json"]);
     assert_eq!(code, 0, "{said}");
     assert!(!home.read("home.json").contains("secret"));
+
     home.write(
         "story.yaml",
         "home: home.json

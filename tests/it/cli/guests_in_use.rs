@@ -40,6 +40,7 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     });
     let mut service = home.service();
     service.says("guest 201 is in use");
+
     for (command, words) in [
         (&["status"][..], "jellyfin (201, in use)"),
         (&["status"], "nas (200, needed by jellyfin)"),
@@ -49,6 +50,7 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
         let (_, out, err) = home.spot(command);
         assert!(out.contains(words), "{words}: {out}{err}");
     }
+
     let shown = request(page, "GET", "/");
     for words in ["host2, in use", "Needs</dt><dd>nas", "Needed by</dt><dd>jellyfin"] {
         assert!(shown.contains(words), "{words}: {shown}");
@@ -75,12 +77,13 @@ events:
 ends: Mon 18:50
 expect: [{{ at: 'Mon 18:49', running: [120] }}]"
     );
+
     let file = tempfile::Builder::new().suffix(".yaml").tempfile().expect("a file");
     std::fs::write(&file, story).expect("written");
-    let played = super::spot().args(["demo", "-v", "--story"]).arg(file.path()).output();
-    let played = played.expect("it runs");
+    let played =
+        super::spot().args(["demo", "-v", "--story"]).arg(file.path()).output().expect("it runs");
     assert!(played.status.success(), "{played:?}");
-    Vec::from_iter(String::from_utf8_lossy(&played.stdout).split_whitespace()).join(" ")
+    String::from_utf8_lossy(&played.stdout).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]

@@ -6,6 +6,7 @@ use super::{Home, Shape};
 fn status_and_why_show_one_host_or_guest() {
     let home = Home::new();
     let _service = home.service();
+
     let status = home.json(&["status", "host3", "--json"]);
     Shape::named("status").holds(&status);
     assert_eq!(status["hosts"].as_array().expect("hosts").len(), 1);
@@ -13,6 +14,7 @@ fn status_and_why_show_one_host_or_guest() {
         status["hosts"][0]["name"] == "host3" && status["guests"] == serde_json::json!([]),
         "{status}"
     );
+
     let (_, out, _) = home.spot(&["status", "host1"]);
     assert!(out.contains("router (100)") && !out.contains("host2"), "{out}");
 
@@ -23,6 +25,7 @@ fn status_and_why_show_one_host_or_guest() {
     for part in ["runs on host1", "prefers host3, then host1", "host3 is off", "host1 is on"] {
         assert!(out.contains(part) && !out.contains('\u{1b}'), "{part}: {out}{err}");
     }
+
     for command in ["status", "why"] {
         let (code, _, err) = home.spot(&[command, "host9"]);
         assert!(code == 2 && err.contains("known hosts: host1, host2, host3"), "{err}");
@@ -44,7 +47,9 @@ fn doctor_lists_passed_checks_only_on_request() {
     let lines = |args: &[&str], mark: &str| {
         home.spot(args).1.lines().filter(|line| line.starts_with(mark)).count()
     };
-    let (passed, (_, short, _)) = (lines(&["doctor", "-v"], "good"), home.spot(&["doctor"]));
+
+    let passed = lines(&["doctor", "-v"], "good");
+    let (_, short, _) = home.spot(&["doctor"]);
     assert!(passed > 5 && short.contains(&format!("{passed} checks passed")), "{passed}: {short}");
     assert!(!short.lines().any(|line| line.starts_with("good")), "{short}");
     assert!(short.lines().any(|line| line.starts_with("warning")), "no service runs: {short}");

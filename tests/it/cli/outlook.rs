@@ -8,9 +8,11 @@ fn no_wake_is_announced_for_a_window_that_is_paused() {
     let home = Home::of(WORLD, &policy);
     let _service = home.service();
     let announced = || {
-        let (status, plan) = (home.spot(&["status", "host2"]).1, home.spot(&["plan"]).1);
+        let (_, status, _) = home.spot(&["status", "host2"]);
+        let (_, plan, _) = home.spot(&["plan"]);
         [status.contains("on at 20:00"), plan.contains("on at 20:00")]
     };
+
     assert_eq!(announced(), [true; 2]);
     let (code, out, err) = home.spot(&["down", "host2", "--for", "20h"]);
     assert_eq!(code, 0, "{out}{err}");
@@ -25,7 +27,8 @@ fn each_instruction_shows_its_end() {
         let (code, out, err) = home.spot(command);
         assert_eq!(code, 0, "{out}{err}");
     }
-    let out = Vec::from_iter(home.spot(&["status"]).1.split_whitespace()).join(" ");
+
+    let out = home.spot(&["status"]).1.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(out.contains("CAN DO host2 spot --config spot.yaml unfreeze host2"), "{out}");
     assert!(out.contains("kept off until ") && out.contains("asked to turn it off"), "{out}");
 }
@@ -36,11 +39,14 @@ fn equal_votes_are_a_limit_and_no_fault() {
     let home = Home::of(&world, POLICY);
     let mut service = home.service();
     service.says("can never be off together");
+
     let (_, out, _) = home.spot(&["status"]);
     assert!(out.contains("host2") && !out.contains("can never be off"), "{out}");
+
     let (_, out, _) = home.spot(&["plan"]);
     let (before, limits) = out.split_once("LIMITS").unwrap_or_else(|| panic!("{out}"));
     assert!(limits.contains("can never be off") && !before.contains("can never be off"), "{out}");
+
     let (_, out, _) = home.spot(&["doctor"]);
     assert!(!out.contains("can never be off"), "{out}");
 }

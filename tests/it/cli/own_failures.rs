@@ -20,12 +20,18 @@ fn add_ntfy(home: &Home, answers: &'static [u16]) -> Receiver<String> {
     let server = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = server.local_addr().expect("it is bound");
     home.configure(|config| format!("{config}notices: [{{ ntfy: 'http://{address}/home' }}]\n"));
+
     let (received, messages) = channel();
     std::thread::spawn(move || {
         for (status, peer) in answers.iter().zip(server.incoming().map_while(Result::ok)) {
             let mut reader = BufReader::new(&peer);
-            let head = reader.by_ref().lines().map_while(Result::ok);
-            head.take_while(|line| !line.is_empty()).for_each(drop);
+            // The headers are skipped.
+            reader
+                .by_ref()
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|line| !line.is_empty())
+                .for_each(drop);
             let body = serde_json::Deserializer::from_reader(reader).into_iter::<Value>().next();
             let _gone = write!(&peer, "HTTP/1.1 {status} x\r\nContent-Length: 0\r\n\r\n");
             let _over = body.and_then(Result::ok).map(|body| received.send(body.to_string()));
@@ -54,10 +60,12 @@ fn a_channel_that_refuses_is_a_problem_until_it_delivers() {
         home.spot(&["unfreeze", "host3"]);
         home.json(&["status", "--json"])["problems"].to_string().contains("channel_failing")
     };
+
     let mut service = home.service();
     write_policy(&home, "hosts: 3");
     service.says("a notification via ntfy could not be sent: it responds with 401");
     assert!(is_listed());
+
     drop(service);
     write_policy(&home, POLICY);
     let _service = start_again(&home);
@@ -71,6 +79,7 @@ fn a_waiting_notification_outlasts_a_restart_and_the_end_of_its_problem() {
     let service = home.service();
     write_policy(&home, "hosts: 3");
     messages.recv_timeout(LIMIT).expect("a first attempt");
+
     drop(service);
     write_policy(&home, POLICY);
     let _service = start_again(&home);
@@ -85,6 +94,7 @@ fn doctor_finds_a_fault_if_an_armed_service_is_dead_while_hosts_sleep() {
     let (code, out, _) = home.spot(&["doctor"]);
     assert!(code == 1 && out.contains("nothing will wake host2 and host3"), "{out}");
     assert!(out.contains("no notification channel and no monitor"), "{out}");
+
     home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     assert_eq!(home.spot(&["doctor"]).0, 0);
 }
@@ -109,6 +119,7 @@ fn the_quorum_returns_although_every_other_server_is_down() {
             )
         });
     };
+
     let start = |before: &str| {
         let script = format!(
             "{before}
@@ -122,6 +133,7 @@ fn the_quorum_returns_although_every_other_server_is_down() {
         command.env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555");
         Running::start(command.current_dir(home.folder.path()))
     };
+
     configure("dry-run");
     let mut service = start(
         "echo '127.0.0.1 pve.test' >hosts
@@ -130,8 +142,10 @@ fn the_quorum_returns_although_every_other_server_is_down() {
     );
     service.says("first-policy");
     drop(service);
+
     configure("act");
     let service = start(": >hosts; rm -r policies");
+
     // An idle service corrects its time every 30 seconds, because the simulated clocks run fast.
     let lines = std::iter::from_fn(|| service.lines.recv_timeout(Duration::from_secs(25)).ok());
     let mut log = String::new();
@@ -157,6 +171,7 @@ fn the_monitor_is_no_longer_called_after_three_crashes() {
             monitor.accept().is_ok()
         })
     };
-    let was_called = Vec::from_iter(std::iter::repeat_with(run_and_kill).take(4));
+
+    let was_called: Vec<_> = std::iter::repeat_with(run_and_kill).take(4).collect();
     assert_eq!(was_called, [true, true, true, false]);
 }

@@ -9,9 +9,13 @@ fn checks_that_say(home: &Home, words: &str) -> Vec<String> {
     let (_, out, err) = home.spot(&["doctor", "--json"]);
     let report: Value = serde_json::from_str(&out).unwrap_or_else(|why| panic!("{why}: {err}"));
     let text = |check: &Value, key: &str| check[key].as_str().expect("a text").to_owned();
-    let checks = report["checks"].as_array().expect("checks").iter();
-    let found = checks.filter(|check| text(check, "sentence").contains(words));
-    found.map(|check| text(check, "code")).collect()
+    report["checks"]
+        .as_array()
+        .expect("checks")
+        .iter()
+        .filter(|check| text(check, "sentence").contains(words))
+        .map(|check| text(check, "code"))
+        .collect()
 }
 
 #[test]
@@ -21,12 +25,15 @@ fn doctor_shows_a_failed_wake_with_and_without_the_service() {
         .replace("0 20 * * *', for: 1h", "0 4 * * *', for: 18h");
     let home = Home::of(super::WORLD, &policy);
     let failed_wake = "host2 did not come up after";
+
     let mut service = home.service();
     service.says(failed_wake);
     assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
+
     let (_, why, _) = home.spot(&["why", "host2"]);
     let line = why.lines().map(str::trim).find(|line| line.starts_with("accept:")).expect(&why);
     assert_eq!(line, "accept: [{ problem: wake_failing, of: host2 }]");
+
     drop(service);
     assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
 }

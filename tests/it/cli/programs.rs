@@ -45,6 +45,7 @@ fn a_program_has_a_lease_of_its_own_and_gets_its_output_signals_and_exit_code() 
     let home = Home::new();
     let _service = home.service();
     let leases = |name| host(&home, name)["leases"].as_array().expect("a list").len();
+
     let first = waiting(&home, &["up", "host3"]);
     assert_eq!(host(&home, "host3")["state"], "awake");
 
@@ -53,6 +54,7 @@ fn a_program_has_a_lease_of_its_own_and_gets_its_output_signals_and_exit_code() 
     assert_eq!((code, out.as_str()), (7, "$HOME *\n"), "{err}");
     assert!(err.contains("host2 is on and ready"), "{err}");
     assert_eq!((leases("host2"), leases("host3")), (0, 1));
+
     first.signal("TERM");
     assert_eq!((first.ends().0, leases("host3")), (143, 0));
 
@@ -76,6 +78,7 @@ fn a_closed_pipe_is_no_success_of_a_program_that_did_not_run() {
 fn no_program_runs_for_a_host_that_does_not_wake_or_whose_vote_is_needed() {
     let home = Home::of(WORLD, &POLICY.replace("00:03',", "00:99', boot_within: 2m,"));
     let _service = home.service();
+
     for command in [["up", "host3"], ["drain", "host2"]] {
         let (code, _, err) = home.spot(&[&command[..], &["--", "touch", "ran"]].concat());
         assert!(code == 1 && !home.path("ran").exists(), "{code}: {err}");
@@ -89,6 +92,7 @@ fn a_rolling_drain_refuses_its_own_host_and_stops_at_a_failure_or_ctrl_c() {
     home.configure(|config| config.replace("here: outside", "here: host1"));
     let _service = home.service();
     let drained = || ["host2", "host3"].map(|name| host(&home, name)["emptying"] == true);
+
     let (code, _, err) = home.spot(&["drain", "host2", "host1", "--", "true"]);
     assert!(code == 1 && err.contains("spot itself runs on host1"), "{code}: {err}");
     assert_eq!(drained(), [false, false]);
@@ -110,6 +114,7 @@ fn a_rolling_drain_waits_for_another_job_and_for_work_on_its_host() {
     let home = Home::of(WORLD, &POLICY.replace("tier: high,", "tier: high, busy_while: [users],"));
     home.configure(|config| format!("{config}checks: {{ users: {{ run: [/bin/true] }} }}\n"));
     let _service = home.service();
+
     let render = waiting(&home, &["up", "host3"]);
     let mut update = Running::start(&mut home.command(&["drain", "host3", "--", "touch", "ran"]));
     update.says("is using host3");
@@ -132,8 +137,10 @@ curl -fsSk --noproxy '*' -H \"Authorization: PVEAPIToken=root@pam!full=$SPOT_TOK
         config["hosts"]["host1"]["url"].as_str().expect("an address"),
     );
     fs::write(home.path("update"), update).expect("written");
+
     let (code, _, err) = home.spot(&["drain", "host3", "host2", "--", "sh", "update", "{host}"]);
     assert_eq!(code, 0, "{err}");
+
     for (at, name) in [(1, "host2"), (2, "host3")] {
         let before = fs::read_to_string(home.path(&format!("{name}.json"))).expect("it ran");
         let hosts = serde_json::from_str::<Value>(&before).expect("JSON")["hosts"].take();
@@ -153,6 +160,7 @@ guests:
   - { vmid: 900, kind: vm, host: host2, state: stopped, template: true }";
     let home = Home::of(&WORLD.replace("kind: nfs }]\nguests:", more), POLICY);
     let _service = home.service();
+
     let (code, out, err) = home.spot(&["drain", "--", "host2"]);
     for part in ["stopped guest 202", "template 900", "a replication job of", "storage films"] {
         assert!(code == 0 && out.contains(part), "{part}: {out}{err}");
@@ -169,6 +177,7 @@ fn a_test_wake_and_up_return_only_when_the_guests_of_the_host_run_again() {
     let rule = "guests: [{ match: { vmid: [202, 203] }, prefer: [host2], otherwise: shutdown }]";
     let home = Home::of(&world, &format!("{POLICY}{rule}"));
     let _service = home.service();
+
     let all = json!([201, 202, 203]);
     for (command, guests) in [("test-wake", &all), ("down", &json!([])), ("up", &all)] {
         let (code, out, err) = home.spot(&[command, "host2"]);
@@ -201,6 +210,7 @@ fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
     let closed = spot_testkit::ports::free_address();
     home.configure(|config| format!("{config}signals: {{ etcd: {{ port: '{closed}' }} }}\n"));
     let _service = home.service();
+
     let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "touch", "{host}"]);
     assert!(code == 1 && err.contains("within 30 min: guest etcd2 is not ready"), "{code}: {err}");
     assert_eq!(["host2", "host3"].map(|name| home.path(name).exists()), [true, false]);
@@ -212,8 +222,10 @@ fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
 fn a_rolling_drain_waits_until_the_guests_of_the_last_host_have_run_for_two_minutes() {
     let home = etcd_home("", super::SPEED);
     let _service = home.service();
+
     let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "true"]);
     assert!(code == 0 && err.contains("Waiting before host3 is drained"), "{code}: {err}");
+
     let requests = fs::read_to_string(home.path("requests.jsonl")).expect("written");
     let time_of = |path: &str| -> jiff::Timestamp {
         let line = requests.lines().find(|line| line.contains(path)).expect(path);
@@ -238,11 +250,13 @@ fn up_fails_for_a_host_whose_api_is_dead() {
 fn words_that_are_no_program_drain_nothing_and_may_be_hosts_to_wake() {
     let home = Home::of(WORLD, POLICY);
     let _service = home.service();
+
     for (program, why) in [("./updaet", "no program ./updaet"), ("./world.yaml", "chmod +x")] {
         let (code, _, err) = home.spot(&["drain", "host2", "--", program]);
         assert!(code == 1 && err.contains(why), "{code}: {err}");
         assert_eq!(host(&home, "host2")["emptying"], false);
     }
+
     assert_eq!(home.spot(&["up", "host2", "--", "host3", "host9"]).0, 127);
     let (code, out, err) = home.spot(&["up", "host2", "--", "host3"]);
     assert!(code == 0 && out.contains("host3 is on and ready"), "{code}: {out}{err}");
@@ -253,8 +267,11 @@ fn up_dies_of_sigint_only_if_its_program_did() {
     let home = Home::of(WORLD, POLICY);
     let _service = home.service();
     for (script, expected) in [("kill -INT $$", (None, Some(2))), ("exit 130", (Some(130), None))] {
-        let job = home.command(&["up", "host2", "--", "sh", "-c", script]).output();
-        let status = job.expect("it runs").status;
+        let status = home
+            .command(&["up", "host2", "--", "sh", "-c", script])
+            .output()
+            .expect("it runs")
+            .status;
         assert_eq!((status.code(), status.signal()), expected);
         assert!(!host(&home, "host2")["leases"].to_string().contains("(job "));
     }
@@ -270,6 +287,7 @@ fn a_signal_to_the_process_group_reaches_the_program_once() {
 kill -STOP $PPID; kill -TERM 0; kill -CONT $PPID
 trap exit USR1; while '$0' --config spot.yaml status > /dev/null; do kill -USR1 $PPID; done";
     let script = script.replace("$0", env!("CARGO_BIN_EXE_spot"));
+
     let job = home.command(&["up", "host2", "--", "sh", "-c", &script]).process_group(0).output();
     assert_eq!(String::from_utf8_lossy(&job.expect("it runs").stdout), "terminated\n");
 }
@@ -282,10 +300,12 @@ fn a_rolling_drain_goes_on_after_a_restart_of_the_service() {
     let script = "mkfifo go; echo RUNS | tr S Z; cat go";
     let mut job = Running::start(&mut home.command(&["drain", "host3", "--", "sh", "-c", script]));
     job.says("RUNZ");
+
     let now = home.json(&["status", "--json"])["at"].take();
     drop(service);
     fs::write(home.path("go"), "").expect("the program reads it");
     job.says("in case it reboots");
+
     let clock = format!("{}@{}", now.as_str().expect("a time"), super::SPEED);
     let _service = Running::start(&mut home.command(&["run", "--clock", &clock]));
     let (code, said) = job.ends();
@@ -298,6 +318,7 @@ fn why_knows_a_template_and_does_not_advise_a_number_for_a_number() {
         "guests:\n  - { vmid: 900, kind: vm, host: host2, state: stopped, template: true }";
     let home = Home::of(&WORLD.replace("guests:", template), POLICY);
     let _service = home.service();
+
     let (code, out, err) = home.spot(&["why", "900"]);
     assert!(code == 0 && out.starts_with("900 is a template on host2"), "{code}: {out}{err}");
     let (code, _, err) = home.spot(&["why", "901"]);

@@ -14,10 +14,11 @@ fn doctor_advises_the_name_in_place_of_the_pin_and_only_that_name_is_accepted() 
     let mut access = Config::read_without_secrets(home.path("spot.yaml")).expect("valid").access;
     access.secret = Secret::new("11111111-2222-3333-4444-555555555555");
     let survey = Survey::new(TlsTransport::new(&access).expect("TLS"), access.token.clone());
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let authority =
-        runtime.expect("a runtime").block_on(survey.authority(&"host1".into(), "host1"));
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let authority = runtime.block_on(survey.authority(&"host1".into(), "host1"));
     fs::write(home.path("system.pem"), authority.expect("read").expect("a CA")).expect("written");
+
     let doctor = || {
         let mut command = home.command(&["doctor", "-v"]);
         command.env("SSL_CERT_FILE", "system.pem").env_remove("SSL_CERT_DIR");

@@ -31,25 +31,32 @@ fn connect(at: SocketAddr) -> TcpStream {
 fn metrics(mut stream: &TcpStream, password: &str) -> String {
     let request = "HEAD /metrics HTTP/1.1\r\nHost: spot\r\nAuthorization: Bearer";
     write!(stream, "{request} {password}\r\n\r\n").expect("sent");
-    let head = BufReader::new(stream).lines().map_while(Result::ok);
-    head.take_while(|line| !line.is_empty()).collect::<Vec<_>>().remove(0)
+    let mut head: Vec<_> = BufReader::new(stream)
+        .lines()
+        .map_while(Result::ok)
+        .take_while(|line| !line.is_empty())
+        .collect();
+    head.remove(0)
 }
 
 #[test]
 fn a_reload_keeps_leases_and_connections_at_doors() {
     let home = Home::new();
-    let ((behind, to), page, door, added) =
-        (listener(), free_address(), free_address(), free_address());
+    let (behind, to) = listener();
+    let page = free_address();
+    let door = free_address();
+    let added = free_address();
     let configure = |password: &str, doors: &[SocketAddr]| {
         fs::write(home.path("password"), password).expect("written");
         fs::set_permissions(home.path("password"), fs::Permissions::from_mode(0o600)).expect("set");
-        let door = |at: &SocketAddr| {
-            format!("  d{}: {{ host: host1, listen: '{at}', to: '{to}' }}\n", at.port())
-        };
-        let doors: String = doors.iter().map(door).collect();
+        let doors: String = doors
+            .iter()
+            .map(|at| format!("  d{}: {{ host: host1, listen: '{at}', to: '{to}' }}\n", at.port()))
+            .collect();
         let page = format!("{{ listen: '{page}', private: true, password: {{ file: password }} }}");
         home.configure(|config| format!("{config}page: {page}\ndoors:\n{doors}"));
     };
+
     configure("the-first-one", &[door]);
     let mut service = home.service();
     assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0);
@@ -70,6 +77,7 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
     let status = home.json(&["status", "host3", "--json"]);
     assert!(lease.is_object() && status["hosts"][0]["lease"] == lease, "{status}");
     assert_eq!(status["config_change"], Value::Null);
+
     client.write_all(b"still").expect("sent");
     let mut heard = [0; 5];
     passed_on.read_exact(&mut heard).expect("the connection is still open");
@@ -77,16 +85,20 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
         connect(at).write_all(b"x").expect("sent");
         behind.accept().expect("the door passes it on");
     }
+
     assert!(metrics(&browser, "the-first-one").contains("401"), "also on an old connection");
     assert!(metrics(&connect(page), "the-second-one").contains("200"));
 }
 
 #[test]
 fn a_reload_to_an_address_that_is_taken_is_refused_and_the_old_one_stays() {
-    let (home, page, (_other_program, taken)) = (Home::new(), free_address(), listener());
+    let home = Home::new();
+    let page = free_address();
+    let (_other_program, taken) = listener();
     let working = format!("page: {{ listen: '{page}' }}\n");
     home.configure(|config| format!("{config}{working}"));
     let _service = home.service();
+
     let door = format!("doors: {{ tv: {{ host: host1, listen: '{taken}', to: '{page}' }} }}\n");
     for (key, settings) in [
         ("page.listen", format!("page: {{ listen: '{taken}' }}\n")),
@@ -106,8 +118,10 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
     // The syntax error comes before the socket.
     home.configure(|config| format!("price: [\n{}", config.replace("mode: act", "mode: dry-run")));
     fs::write(home.path("policies/home.yaml"), POLICY.replace("2h", "3h")).expect("written");
+
     let (code, out, err) = home.spot(&["status"]);
     assert!(code == 0 && out.contains("because the new one has an error"), "{out}{err}");
+
     service.signal("HUP");
     service.says("still runs on the old");
     assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0, "it is no dry run");
@@ -135,16 +149,22 @@ fn a_token_whose_file_was_deleted_stops_working_and_a_failed_reload_says_so() {
         fs::write(home.path(name), format!("the-secret-of-the-{name}")).expect("written");
         fs::set_permissions(home.path(name), fs::Permissions::from_mode(0o600)).expect("set");
     }
+
     let named = tokens.map(|name| format!("{name}: {{ file: {name} }}")).join(", ");
     let page_key = format!("page: {{ listen: '{page}', tokens: {{ {named} }} }}\n");
     home.configure(|config| format!("{config}{page_key}"));
     let mut service = home.service();
+
     let working = || {
         tokens.map(|name| {
-            let mut command = super::spot();
-            command.env("SPOT_URL", format!("http://{page}"));
-            command.env("SPOT_API_TOKEN", format!("the-secret-of-the-{name}"));
-            command.arg("status").output().expect("it runs").status.success()
+            super::spot()
+                .env("SPOT_URL", format!("http://{page}"))
+                .env("SPOT_API_TOKEN", format!("the-secret-of-the-{name}"))
+                .arg("status")
+                .output()
+                .expect("it runs")
+                .status
+                .success()
         })
     };
 
@@ -159,6 +179,7 @@ fn a_token_whose_file_was_deleted_stops_working_and_a_failed_reload_says_so() {
     let (code, out, err) = home.spot(&["reload"]);
     assert!(code == 1 && out.contains("still runs on the old"), "{out}{err}");
     assert_eq!(working(), [true, false, false]);
+
     service.says("still runs on the old");
     let (_, status, _) = home.spot(&["status", "--json"]);
     let said = [out, err, status, service.seen.concat()].concat();
@@ -178,6 +199,7 @@ fn doctor_has_the_service_run_the_checks() {
     });
     let service = home.service();
     fs::write(home.path("pid"), service.child.id().to_string()).expect("written");
+
     let (_, out, err) = home.spot(&["doctor", "--json"]);
     assert!(out.contains("`whose` reports host2 as in use"), "{out}{err}");
 }
@@ -185,8 +207,12 @@ fn doctor_has_the_service_run_the_checks() {
 #[test]
 fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
     let home = Home::new();
-    let lines = home.config.lines().filter(|line| !line.starts_with("  host3:"));
-    let without_host3: String = lines.map(|line| format!("{line}\n")).collect();
+    let without_host3: String = home
+        .config
+        .lines()
+        .filter(|line| !line.starts_with("  host3:"))
+        .map(|line| format!("{line}\n"))
+        .collect();
     home.configure(|_| without_host3.clone());
     let mut service = home.service();
 
@@ -213,7 +239,8 @@ fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
 
 /// A web server that answers `40` to everything, and reports the path of each request.
 fn web_server() -> (SocketAddr, Receiver<String>) {
-    let ((server, at), (heard, paths)) = (listener(), channel());
+    let (server, at) = listener();
+    let (heard, paths) = channel();
     std::thread::spawn(move || {
         for peer in server.incoming().map_while(Result::ok) {
             let mut lines = BufReader::new(&peer).lines().map_while(Result::ok);
@@ -246,9 +273,12 @@ hosts:
   host2: { tier: high, mac: 'a8:a1:59:00:00:02', busy_while: [used], after_on: back }
 ";
     let home = Home::of(WORLD, POLICY);
-    let ((web, paths), page) = (web_server(), free_address());
+    let (web, paths) = web_server();
+    let page = free_address();
+
     let configure = |version: &str| {
-        let ((broker, at), token) = (listener(), format!("the-{version}-token-of-ci"));
+        let (broker, at) = listener();
+        let token = format!("the-{version}-token-of-ci");
         fs::write(home.path("ci"), token).expect("written");
         fs::set_permissions(home.path("ci"), fs::Permissions::from_mode(0o600)).expect("set");
         let url = format!("http://{web}/{version}");
@@ -264,11 +294,18 @@ hosts:
         });
         broker
     };
+
     let status = |token: &str| {
-        let mut command = super::spot();
-        command.env("SPOT_URL", format!("http://{page}")).env("SPOT_API_TOKEN", token);
-        command.arg("status").output().expect("it runs").status.code()
+        super::spot()
+            .env("SPOT_URL", format!("http://{page}"))
+            .env("SPOT_API_TOKEN", token)
+            .arg("status")
+            .output()
+            .expect("it runs")
+            .status
+            .code()
     };
+
     let _old_broker = configure("old");
     let mut service = home.service();
     assert_eq!(status("the-old-token-of-ci"), Some(0));
@@ -284,9 +321,11 @@ hosts:
     // The hook runs when host2 is ready, and the check when it should go off.
     assert_eq!(home.spot(&["up", "host2"]).0, 0);
     assert_eq!(home.spot(&["down", "host2", "--no-wait"]).0, 0);
+
     // A refused policy is a warning.
     fs::write(home.path("policies/home.yaml"), "hosts: [").expect("written");
     service.signal("HUP");
+
     let mut awaited = BTreeSet::from(["/new/notice", "/new/check", "/new/meter", "/new/hook"]);
     // The meter is read again and again, so a time limit alone would never be reached.
     for _ in 0..200 {

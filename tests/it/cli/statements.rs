@@ -19,6 +19,7 @@ hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
 guests: [{ match: { name: wiki }, pinned: true, otherwise: shutdown }]";
     let home = Home::of(world, policy);
     let _service = home.service();
+
     let (_, said) = home.run(&["down", "host2", "--from", "Wed", "--for", "14d"]);
     assert!(said.contains("needs its vote") && !said.contains("will miss"), "{said}");
 }
@@ -28,10 +29,12 @@ fn the_agenda_draws_a_distant_day_off_and_no_window_for_an_always_on_host() {
     let policy = POLICY.replace("'0 20 * * *', for: 1h", "'Mon 9am', to: 'Fri 6 pm'");
     let home = Home::of(WORLD, &policy);
     let _service = home.service();
+
     assert_eq!(home.run(&["down", "host2", "--from", "Wed 2027-03-10", "--for", "24h"]).0, 0);
     let (_, said) = home.run(&["agenda", "--from", "2027-03-09", "--days", "2"]);
     let hours_on = |day| said.lines().find(|line| line.contains(day)).unwrap().matches('█').count();
     assert_eq!([hours_on("Tue 03-09"), hours_on("Wed 03-10")], [24, 0], "{said}");
+
     let (code, said) = home.run(&["up", "--guest", "router", "--from", "6pm", "--for", "1h"]);
     assert_eq!(code, 0, "{said}");
     assert_eq!(home.run(&["agenda", "--from", "now"]).0, 0);
@@ -44,6 +47,7 @@ fn a_remedy_fits_the_command_that_was_refused() {
     let twin = "guests:\n  - { vmid: 105, kind: vm, name: router, host: host1 }";
     let home = Home::of(&WORLD.replace("guests:", twin), POLICY);
     let _service = home.service();
+
     let (_, said) = home.run(&["down", "--guest", "router"]);
     assert!(said.contains("give its number") && !said.contains("spot up"), "{said}");
     let (_, said) = home.run(&["down", "host2", "--for", "400d"]);
@@ -67,9 +71,12 @@ fn the_address_of_a_host_is_not_taken_for_a_broadcast_address() {
 fn the_replica_of_an_ha_guest_on_a_host_without_windows_is_said_to_grow_old() {
     let guest = "guests:
   - { vmid: 105, kind: vm, host: host1, ha: started, disks: [{ storage: zfs }], replicated_to: [host3] }";
-    let world = WORLD.replace("guests:", guest).replace(", state: off", "");
-    let world = world.replace("storages: [", "storages: [{ name: zfs, kind: zfspool }, ");
+    let world = WORLD
+        .replace("guests:", guest)
+        .replace(", state: off", "")
+        .replace("storages: [", "storages: [{ name: zfs, kind: zfspool }, ");
     let home = Home::of(&world, POLICY);
+
     for command in ["doctor", "advise"] {
         let (_, out, err) = home.spot(&[command, "--json"]);
         assert!(out.contains("replica of HA guest 105 grows old"), "{command}: {out}{err}");
@@ -81,10 +88,12 @@ fn the_week_proposes_neither_a_useless_qdevice_nor_a_shorter_request_that_nobody
     let world = WORLD.replace("votes: 3", "votes: 1").replace("02', state: off", "02'");
     let stuck = "guests:\n  - { vmid: 203, kind: ct, name: wiki, host: host2 }";
     let world = world.replace("guests:", stuck);
+
     for (settings, code) in [("enforce: true", "votes"), ("enforce: false", "found_on")] {
         let settings = format!("00:02', wake: {{ proven: true }}, {settings} }}");
         let home = Home::of(&world, &POLICY.replace("00:02' }", &settings));
         let _service = home.service();
+
         // Some minutes pass meanwhile.
         assert_eq!(home.run(&["up", "host3", "--alone"]).0, 0);
         let week = home.json(&["history", "--week", "--json"]);

@@ -36,16 +36,19 @@ fn status_why_and_agenda_name_the_voter_and_its_handover() {
     let home = Home::of(WORLD, POLICY);
     let mut service = home.service();
     service.says("kept on for the quorum: host3");
-    let names_it = |line: &&str| line.contains(HANDOVER) && line.contains("17:30");
+
     let (_, out, err) = home.spot(&["status", "--verbose"]);
     let (_, voters) = out.split_once("ON FOR THE QUORUM").unwrap_or_else(|| panic!("{out}{err}"));
-    let line = voters.lines().find(names_it);
+    let line = voters.lines().find(|line| line.contains(HANDOVER) && line.contains("17:30"));
     assert!(line.is_some_and(|line| line.trim_start().starts_with("host3")), "{out}");
+
     let (_, out, err) = home.spot(&["agenda"]);
     let (successor, _) = out.split_once("\nhost3\n").unwrap_or_else(|| panic!("{out}{err}"));
     assert!(successor.contains("17:30-Tue 04:30 quorum"), "{out}");
+
     let (_, out, err) = home.spot(&["why", "host3"]);
     assert!(out.contains(HANDOVER) && out.contains("turn off at 17:30"), "{out}{err}");
+
     let agenda = home.json(&["agenda", "--json"]);
     Shape::named("agenda").holds(&agenda);
     let voter = json!({ "host": "host3", "sentence": HANDOVER, "until": "2026-11-23T17:30:00Z" });
@@ -63,6 +66,7 @@ backups:
   - { id: at-noon, schedule: '12:00', storage: nas, vmid: '103' }
 ";
     let home = Home::of(&world, POLICY);
+
     for command in [&["check", "--live"][..], &["doctor"]] {
         let (_, out, err) = home.spot(command);
         let said = format!("{out}{err}");
@@ -87,6 +91,7 @@ fn a_quiet_turn_on_a_stock_cluster_needs_three_requests() {
         events: Vec::new(),
         faults: None,
     };
+
     let played = home::play(stock, None);
     assert_eq!((played.tally.wakes, played.tally.power_offs), (2, 2), "{}", played.log());
     let calls = played.quiet_calls.iter().sum::<usize>();

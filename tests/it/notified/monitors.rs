@@ -24,7 +24,7 @@ impl Hooks for Monitor {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -48,8 +48,11 @@ fn fault(status: &Status) -> Option<String> {
 #[test]
 fn a_guest_that_waits_for_a_startup_delay_has_no_fault() {
     let statuses = statuses("a-startup-delay-alarms-no-monitor");
-    let mut blocks = statuses.iter().flat_map(|status| &status.holds);
-    assert!(blocks.any(|block| block.code == BlockCode::GuestWaits && block.guest == Some(GUEST)));
+    let has_waited = statuses
+        .iter()
+        .flat_map(|status| &status.holds)
+        .any(|block| block.code == BlockCode::GuestWaits && block.guest == Some(GUEST));
+    assert!(has_waited);
     assert_eq!(statuses.iter().find_map(fault), None);
 }
 

@@ -55,30 +55,37 @@ fn host(id: u32) -> HostName {
 /// The observed cluster with these reports and no other fault.
 fn seen(reports: &[Result<String, &str>]) -> Observation {
     let mut seen = Observation::blank(NOW);
-    (seen.quorate, seen.config_version, seen.seen_from) = (Some(true), Some(4), Some(host(1)));
+    seen.quorate = Some(true);
+    seen.config_version = Some(4);
+    seen.seen_from = Some(host(1));
+
     let stamp = |answer| StampedAnswer { asked: NOW, answer };
     let members: BTreeMap<_, _> = (1..).zip(reports).map(|(id, _)| (host(id), true)).collect();
     for (id, report) in (1..).zip(reports) {
-        let look = ObservedHost {
+        let observed = ObservedHost {
             uptime_seconds: Some(90_000),
             ..ObservedHost::plain(host(id).as_str(), Some(true))
         };
-        seen.hosts.insert(host(id), look);
-        let text = report.as_ref().map_err(|why| (*why).to_owned());
-        let read = text.and_then(|text| {
-            let read = evidence::read(text, host(id).as_str(), |name| HostName::from(name));
-            read.map_err(|why| why.to_string())
-        });
-        let read = read
+        seen.hosts.insert(host(id), observed);
+
+        let read = report
+            .as_ref()
+            .map_err(|why| (*why).to_owned())
+            .and_then(|text| {
+                evidence::read(text, host(id).as_str(), |name| HostName::from(name))
+                    .map_err(|why| why.to_string())
+            })
             .map(|evidence| Answer::Evidence(evidence.into()))
             .map_err(|why| Gap { what: format!("evidence of {}", host(id)), why });
         seen.answers.insert(Question::Evidence(host(id)), stamp(read));
+
         let view = Membership { quorate: true, config_version: Some(4), members: members.clone() };
         let view = Ok(Answer::Membership(view));
         seen.answers.insert(Question::Membership(host(id)), stamp(view));
         let none = Ok(Answer::LiveGuests(BTreeMap::new()));
         seen.answers.insert(Question::LiveGuests(host(id)), stamp(none));
     }
+
     let audit = BTreeMap::from([("VM.Audit".to_owned(), true)]);
     let by_path = BTreeMap::from([("/vms".to_owned(), audit)]);
     let permissions = Answer::Permissions(Permissions { by_path, ..Permissions::default() });
@@ -118,6 +125,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
         clock_sound: true,
         machines: Default::default(),
     };
+
     let last = host(u32::try_from(reports.len()).expect("a few"));
     let request = (Move::PowerOff(last.clone()), Request::PowerOff { host: last });
     spot_gate::check(&[request], &[], &seen, &bounds).refusals.pop()
@@ -131,18 +139,18 @@ fn in_order(hosts: u32) -> Vec<Result<String, &'static str>> {
 fn is_held(reports: &[Result<String, &str>], whose: u32, why: &str) {
     let refusal = verdict(reports).expect(why);
     assert!(!refusal.waiting && !refusal.remedy.is_empty(), "{refusal:?}");
-    let named = refusal.sentence.split(|c: char| !c.is_alphanumeric());
-    assert!(
-        named.into_iter().any(|word| word == host(whose).as_str()),
-        "{why}: {}",
-        refusal.sentence
-    );
+    let names_host = refusal
+        .sentence
+        .split(|c: char| !c.is_alphanumeric())
+        .any(|word| word == host(whose).as_str());
+    assert!(names_host, "{why}: {}", refusal.sentence);
     assert!(refusal.sentence.contains(why), "{why}: {}", refusal.sentence);
 }
 
 #[test]
 fn a_doubtful_report_keeps_the_host_on_and_names_the_fault() {
     assert_eq!(verdict(&in_order(3)), None);
+
     let good = report(3, 2);
     let cut = |at: &str| good[..good.find(at).expect("it is there")].to_owned();
     let other = |from: &str, to: &str| {
@@ -179,6 +187,7 @@ fn a_doubtful_report_keeps_the_host_on_and_names_the_fault() {
             "`Total votes` is 3, and 2 are listed",
         ),
     ];
+
     for (what, spoiled, why) in wrong {
         let mut reports = in_order(3);
         reports[1] = spoiled.clone();
@@ -191,13 +200,15 @@ fn a_doubtful_report_keeps_the_host_on_and_names_the_fault() {
 #[test]
 fn zero_votes_are_counted_as_zero() {
     let without = |votes: &str, id| {
-        let text =
-            report(3, id).replace("1 pve1", "0 pve1").replace(votes, "0x00000001          0");
-        let text = text.replace("quorum_votes: 1\n    ring0_addr: 10.0.0.1\n", "quorum_votes: 0\n");
-        let text = text.replace("Expected votes:   3", "Expected votes:   2");
-        let text = text.replace("Highest expected: 3", "Highest expected: 2");
-        Ok(text.replace("Total votes:      3", "Total votes:      2"))
+        Ok(report(3, id)
+            .replace("1 pve1", "0 pve1")
+            .replace(votes, "0x00000001          0")
+            .replace("quorum_votes: 1\n    ring0_addr: 10.0.0.1\n", "quorum_votes: 0\n")
+            .replace("Expected votes:   3", "Expected votes:   2")
+            .replace("Highest expected: 3", "Highest expected: 2")
+            .replace("Total votes:      3", "Total votes:      2"))
     };
+
     let reports: Vec<_> = (1..=3).map(|id| without("0x00000001          1", id)).collect();
     let refusal = verdict(&reports).expect("the last but one vote would go");
     assert!(refusal.sentence.contains("1 vote, but it needs 2"), "{}", refusal.sentence);
@@ -207,8 +218,10 @@ fn zero_votes_are_counted_as_zero() {
 fn one_doubtful_report_of_32_is_reported() {
     let mut reports = in_order(32);
     assert_eq!(verdict(&reports), None);
+
     reports[17] = Err("pve18 did not respond within 45 s");
     is_held(&reports, 18, "did not respond within 45 s");
+
     reports[17] = Ok(report(32, 18).replace("Ring ID:          1.51", "Ring ID:          1.52"));
     is_held(&reports, 18, "do not see the same cluster");
 }

@@ -69,9 +69,11 @@ events:
   - { at: Mon 18:00, up: host3, for: 4h, by: Sam }
   - { at: Mon 18:00, up: host2, for: 2h, by: Sam }",
     );
+
     scene.at("Mon 17:00", "root has turned both hosts off");
     scene.spot("status");
     cards(&mut scene, "/");
+
     scene.at("Mon 18:10", "Sam has turned them on");
     scene.spot("status");
     scene.spot("why host3");

@@ -88,6 +88,7 @@ impl Scene {
         fs::write(directory.path().join("spot.yaml"), CONFIG).expect("written");
         let file = PolicyFile { name: "scene.yaml".into(), text: format!("{story}\nexpect: []\n") };
         let begins = read(&file).times.begins;
+
         let (steps, next_steps) = mpsc::channel();
         let (completed, turns) = mpsc::channel();
         let journal = directory.path().join("journal.db");
@@ -102,6 +103,7 @@ impl Scene {
             });
             drop(block_on_local(play::play(read(&file).home(), &hooks)));
         });
+
         Scene {
             last: turns.recv().expect("a first turn"),
             steps,
@@ -118,9 +120,11 @@ impl Scene {
     /// Runs the story until the next such time, for example `Mon 08:30`, and writes a heading.
     pub fn at(&mut self, time: &str, heading: &str) {
         let shown = |at: &Timestamp| at.to_zoned(zone()).strftime("%a %H:%M").to_string();
-        let minutes = (0..7 * 24 * 60).map(|minute| self.last.at.as_secs() / 60 + minute);
-        let mut times = minutes.map(Duration::from_mins);
-        let until = times.find(|after| shown(&(self.begins + *after)) == time).expect(time);
+        let until = (0..7 * 24 * 60)
+            .map(|minute| Duration::from_mins(self.last.at.as_secs() / 60 + minute))
+            .find(|after| shown(&(self.begins + *after)) == time)
+            .expect(time);
+
         while self.last.at < until {
             self.step(Step { until, command: None });
         }
@@ -135,14 +139,17 @@ impl Scene {
         command.args(arguments.split(' ')).current_dir(self.directory.path());
         command.envs([("TZ", ZONE), ("COLUMNS", "100")]).stdin(Stdio::null());
         command.stderr(output.try_clone().expect("a second handle")).stdout(output);
+
         let socket = self.directory.path().join("spot.sock");
         let program = std::thread::spawn(move || {
             let status = command.status();
             writeln!(UnixStream::connect(socket).expect("it listens"), "{EXITED}").expect("sent");
             status.expect("it runs").code().expect("it was not killed")
         });
+
         self.serve();
         let code = program.join().expect("it has exited");
+
         let output = fs::read_to_string(path).expect("UTF-8").replace("Using ./spot.yaml\n", "");
         self.write(&screen(arguments, &output, code));
     }
@@ -167,7 +174,8 @@ impl Scene {
     pub fn notifications(&mut self) {
         for notice in std::mem::take(&mut self.sent) {
             let at = notice.at.to_zoned(zone()).strftime("%H:%M");
-            let (severity, text) = (notice.severity.word(), notice.text.replace('\n', "\n  "));
+            let severity = notice.severity.word();
+            let text = notice.text.replace('\n', "\n  ");
             self.write(&format!("Notification at {at} ({severity})\n  {text}"));
         }
     }
@@ -198,6 +206,7 @@ impl Scene {
                 if line == EXITED {
                     return;
                 }
+
                 let request = parse_request(line.as_bytes()).expect("a valid request");
                 match request.what {
                     ClientMessage::Query(query) => send(&stream, self.control().query(query)),
@@ -225,6 +234,7 @@ impl Scene {
             if tracker.unfulfilled().is_some() {
                 return;
             }
+
             self.step(Step { until: Duration::MAX, command: None });
             for entry in &self.last.entries {
                 send(stream, ServerMessage::Entry(entry.clone()));
@@ -319,16 +329,25 @@ impl Hooks for Stepper {
         Some(STRIDE)
     }
 
-    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
-        let event = |(ask, confirmed)| ScenarioEvent::Command { ask, by: USER.into(), confirmed };
-        Vec::from_iter(self.command.take().map(event))
+    fn reactions(&self, _simulation: &Simulation) -> Vec<ScenarioEvent> {
+        self.command
+            .take()
+            .into_iter()
+            .map(|(ask, confirmed)| ScenarioEvent::Command { ask, by: USER.into(), confirmed })
+            .collect()
     }
 
     fn next_reaction(&self) -> Duration {
         self.until.get()
     }
 
-    fn on_reply(&self, _stage: &Simulation, by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        by: &str,
+        _command: &Command,
+        reply: &CommandReply,
+    ) {
         if by == USER {
             self.reply.replace(Some(reply.clone()));
         }
@@ -341,6 +360,7 @@ impl Hooks for Stepper {
             entries: turn.report.entries.iter().map(entry_view).collect(),
             reply: self.reply.take(),
         });
+
         // The story ends with its test.
         let Some(step) = sent.ok().and_then(|()| self.steps.recv().ok()) else { return turn.at };
         self.until.set(step.until);

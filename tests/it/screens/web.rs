@@ -89,6 +89,7 @@ fn load(scene: &mut Scene, path: &'static str) -> String {
         let page = visit(published, mailbox, path);
         tokio::task::LocalSet::new().block_on(&runtime.expect("a runtime"), page)
     });
+
     // The mailbox closes when the web UI ends with its thread.
     while let Some(Submission { command, reply_to, .. }) = submissions.blocking_recv() {
         let reply = scene.submit(command, true);
@@ -113,14 +114,20 @@ async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, pat
         proxies: Vec::new(),
         zone: TimeZone::UTC,
     };
+
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("its address");
     tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
+
     let login = "POST /login HTTP/1.0\r\nOrigin: http://spot\r\n\
                  Content-Type: application/x-www-form-urlencoded";
     let response = request(address, login, &format!("name=anna&password={PASSWORD}")).await;
-    let cookie = response.lines().find_map(|line| line.strip_prefix("set-cookie: "));
-    let cookie = cookie.and_then(|line| line.split(';').next()).expect(&response);
+    let cookie = response
+        .lines()
+        .find_map(|line| line.strip_prefix("set-cookie: "))
+        .and_then(|line| line.split(';').next())
+        .expect(&response);
+
     request(address, &format!("GET {path} HTTP/1.0\r\nCookie: {cookie}"), "").await
 }
 
@@ -148,6 +155,11 @@ fn text_of(html: &str) -> String {
         };
         text += words;
     }
-    let lines = text.replace("] \n[", "] [");
-    Vec::from_iter(lines.lines().map(str::trim).filter(|line| !line.is_empty())).join("\n  ")
+
+    text.replace("] \n[", "] [")
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect::<Vec<_>>()
+        .join("\n  ")
 }

@@ -145,7 +145,8 @@ fn server(
     let address = listener.local_addr().expect("it is bound");
     std::thread::spawn(move || {
         for peer in listener.incoming().map_while(Result::ok) {
-            let (tls, received) = (tls.clone(), received.clone());
+            let tls = tls.clone();
+            let received = received.clone();
             std::thread::spawn(move || match tls {
                 Some(tls) => {
                     let connection = ServerConnection::new(tls).expect("a connection");
@@ -162,9 +163,12 @@ fn self_signed() -> (Arc<ServerConfig>, Fingerprint) {
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("made");
     let key = PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
     let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-    let tls = tls.expect("ring has them").with_no_client_auth();
-    let tls = tls.with_single_cert(vec![made.cert.der().clone()], key).expect("a pair");
+    let tls = ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("ring has them")
+        .with_no_client_auth()
+        .with_single_cert(vec![made.cert.der().clone()], key)
+        .expect("a pair");
     (Arc::new(tls), Fingerprint::of(made.cert.der()))
 }
 
@@ -178,13 +182,16 @@ fn home_with_servers(received: &Sender<String>) -> Home {
         .with_env("RUST_LOG", "trace,hyper_util=trace,rustls=trace")
         .with_env("HOME", folder.clone().leak())
         .with_env("PATH", path.leak());
+
     home.write_with_mode("bin/ipmitool", IPMITOOL, 0o755);
     home.write_with_mode("bin/ssh", SSH, 0o755);
     home.write_with_mode("credentials/wol-host3", SECURE_ON, 0o600);
+
     let more =
         "    before_off: [flush, sync]\n  nas: { tier: low }\n  filer: { tier: low }\nguests:";
     let policy = POLICY.replace("guests:", more);
     create_repository(&home, &policy.replace("02' }", "02', wake: { by: [button] } }"));
+
     let (tls, pin) = self_signed();
     let mut config = CONFIG.replace("PIN", &pin.to_string());
     for (placeholder, replies, tls) in
@@ -192,11 +199,13 @@ fn home_with_servers(received: &Sender<String>) -> Home {
     {
         config = config.replace(placeholder, &server(replies, tls, received.clone()).to_string());
     }
+
     for name in SENT.split(' ').chain(NOT_SENT.split(' ')) {
         home.write_with_mode(name, &secret(name), 0o600);
         config = config.replace(&format!("<{name}>"), &secret(name));
         config = config.replace(&format!("({name})"), &format!("{{ file: {name} }}"));
     }
+
     home.config = home.config.replace("policies: policies\n", "");
     home.add_config(&config.replace("FOLDER", &folder));
     home
@@ -207,6 +216,7 @@ fn use_web_ui(at: &str) -> String {
     let entered =
         ask_page(at, "POST", "/login", &[], &format!("name=ada&password={}", secret("page")));
     let cookie = session_cookie(&entered);
+
     let push = format!("x-gitlab-token: {}", secret("push"));
     for (method, path, header, status) in [
         ("GET", "/".to_owned(), format!("cookie: {cookie}"), 200),
@@ -216,6 +226,7 @@ fn use_web_ui(at: &str) -> String {
         let answer = ask_page(at, method, &path, &[&header], "");
         assert!(answer.starts_with(&format!("HTTP/1.1 {status}")), "{path}: {answer}");
     }
+
     cookie.split_once('=').expect("a name and a value").1.to_owned()
 }
 
@@ -235,6 +246,7 @@ fn every_kind_of_request_is_logged_without_its_secrets() {
     let page = service.says("the web UI is at ");
     let page = page.rsplit(' ').next().expect("an address").to_owned();
     service.says("host1 is ready");
+
     let mut log = String::new();
     for (command, done) in [("up", "host3 is ready"), ("down", "POST /nodes/host3/status")] {
         let (code, said) = home.run(&[command, "host3", "--no-wait"]);
@@ -242,6 +254,7 @@ fn every_kind_of_request_is_logged_without_its_secrets() {
         log += &said;
         service.says(done);
     }
+
     // The servers of this test give both commands reasons to complain.
     for command in ["notify", "doctor"] {
         let (code, out, errors) = home.spot(&[command]);
@@ -249,13 +262,16 @@ fn every_kind_of_request_is_logged_without_its_secrets() {
         assert!(!out.contains("DEBUG"), "the log belongs on standard error: {out}");
         log += &errors;
     }
+
     let mut remote = home.program(PROGRAM);
     remote.env("SPOT_URL", &page).env("SPOT_API_TOKEN", secret("api")).env_remove("RUST_LOG");
     let (code, said) = run(remote.args(["status", "--log-level", "trace"]));
     assert_eq!(code, 0, "{said}");
     log += &said;
+
     let session = use_web_ui(page.trim_start_matches("http://").trim_end_matches('/'));
     service.says("request to device button");
+
     switch_to_git_over_http(&home, sender);
     service.signal("HUP");
     service.says("request to the git repository: failed");
@@ -267,14 +283,15 @@ fn every_kind_of_request_is_logged_without_its_secrets() {
         let was_sent = spellings(name).iter().any(|spelling| sent.contains(spelling));
         assert!(was_sent, "the secret `{name}` was never used");
     }
-    let missing = Vec::from_iter(EXPECTED_LINES.iter().filter(|line| !log.contains(**line)));
+
+    let missing: Vec<_> = EXPECTED_LINES.iter().filter(|line| !log.contains(**line)).collect();
     assert!(missing.is_empty(), "{log}\nThis log lacks {missing:#?}");
 
-    let secrets = SENT.split(' ').chain(NOT_SENT.split(' ')).flat_map(spellings);
     let others = [TOKEN.to_owned(), SECURE_ON.to_owned(), SECURE_ON.replace(':', ""), session];
-    let secrets = Vec::from_iter(secrets.chain(others));
-    let parts = secrets.iter().flat_map(|secret| secret.as_bytes().windows(TELLING));
-    let parts = BTreeSet::from_iter(parts);
+    let secrets: Vec<_> =
+        SENT.split(' ').chain(NOT_SENT.split(' ')).flat_map(spellings).chain(others).collect();
+    let parts: BTreeSet<_> =
+        secrets.iter().flat_map(|secret| secret.as_bytes().windows(TELLING)).collect();
     for line in log.lines() {
         assert!(!line.as_bytes().windows(TELLING).any(|part| parts.contains(part)), "{line}");
         assert!(!(line.contains("DEBUG") && line.contains("http://")), "a URL: {line}");

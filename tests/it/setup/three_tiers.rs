@@ -61,9 +61,13 @@ fn with_a_qdevice() {
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
-    let lines = STOCK.lines().filter(|line| !line.contains("host3") && !line.contains("backups:"));
-    let pair: String = lines.map(|line| format!("{line}\n")).collect();
+    let pair: String = STOCK
+        .lines()
+        .filter(|line| !line.contains("host3") && !line.contains("backups:"))
+        .map(|line| format!("{line}\n"))
+        .collect();
     let before = Host::of(&pair);
+
     let (code, said, _) = typed(&before, &OTHER_STEPS, &["2", "a qdevice", "192.168.1.5", "", ""]);
     assert!(code == 1 && said.contains("You must still set up the QDevice"), "{code}: {said}");
     let promised = kwh_after("you save about ", &said);
@@ -75,6 +79,7 @@ fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
     let after = Host::of(&format!("{pair}qdevice: {{ algorithm: ffsplit, server: 192.168.1.5 }}"));
     after.setup(&["--connect=yes", "--accept=no"]);
     after.home.write(POLICY_FILE, &policy);
+
     // The third line of the menu ends the setup.
     let (code, said, _) = typed(&after, &[], &["3"]);
     assert!(code == 0 && said.contains("1. Guests: see the proposal that lets host2"), "{said}");
@@ -92,11 +97,13 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     let answers = [&OTHER_STEPS[..], &["--off=host3=always"]].concat();
     let (code, said, _) = typed(&before, &answers, &[&["5"][..], remedy, &["", ""]].concat());
     assert_eq!(code, 0, "{said}");
+
     let mut rest = said.as_str();
     for step in steps {
         rest = rest.split_once(step).unwrap_or_else(|| panic!("{step} is not next: {said}")).1;
     }
     assert!(rest.contains("To wait only once") && !said.contains("To revert"), "{said}");
+
     let promised = kwh_after("This saves about ", &said) + kwh_after("save another ", &said);
     let policy = before.text(POLICY_FILE);
     drop(before);
@@ -104,6 +111,7 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     let after = Host::of(changed);
     after.setup(&["--connect=yes", "--accept=no"]);
     after.home.write(POLICY_FILE, &policy);
+
     // The second line of the menu ends the setup.
     let (code, said, _) = typed(&after, &[], &["2"]);
     assert!(code == 0 && !said.contains("save another"), "{said}");
@@ -118,7 +126,7 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
 fn typed(host: &Host, options: &[&str], lines: &[&str]) -> (i32, String, String) {
     let terminal = nix::pty::openpty(None, None).expect("a terminal");
     let mut keyboard = fs::File::from(terminal.master);
-    // Ctrl-D ends a question too many.
+    // Ctrl-D ends the input, in case the program asks one question too many.
     write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
     host.setup_with_input(options, terminal.slave.into())
 }
@@ -137,6 +145,7 @@ fn mismatches_of_a_week(world: &str, policy: &str) -> Vec<String> {
     for host in ["host2", "host3"] {
         policy["hosts"][host]["wake"] = json!({ "proven": true });
     }
+
     let story = json!({
         "home": "three tiers", "policy": policy, "begins": "Sun 12:00", "ends": "Sun 23:59 +1w",
         "events": [{ "at": "Wed 19:00", "up": "host3", "for": "2h" }],
@@ -152,6 +161,7 @@ fn mismatches_of_a_week(world: &str, policy: &str) -> Vec<String> {
             initial_entries: Box::new(|_, _| Vec::new()),
         })
     };
+
     let read =
         Story::read(&PolicyFile { name: "week.yaml".into(), text: story.to_string() }, &home);
     let story = read.story.unwrap_or_else(|| panic!("{:?}", read.faults));
@@ -169,6 +179,7 @@ fn expectations() -> Vec<Value> {
             };
             all.push(json!({ "from": at(from), "until": at(until), key: value }));
         };
+
         if day.starts_with('S') {
             expect("00:00", "23:59", "off", json!(["host2"]));
         } else {
@@ -176,12 +187,14 @@ fn expectations() -> Vec<Value> {
             expect("08:35", "17:00", "running", json!({ "201": "host2" }));
             expect("17:45", "23:59", "off", json!(["host2"]));
         }
+
         if day == "Sun" {
             // The monthly scrub.
             expect("00:30", "01:15", "on", json!(["host3"]));
         } else {
             expect("00:00", "02:40", "off", json!(["host3"]));
         }
+
         expect("03:00", "03:45", "backed_up", json!([301]));
         if day == "Wed" {
             expect("03:45", "18:59", "off", json!(["host3"]));

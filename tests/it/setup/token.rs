@@ -60,6 +60,7 @@ fn a_token_with_a_wrong_secret_is_left_alone_and_a_numbered_one_takes_over() {
     host.home.write("pve/datacenter.cfg", &format!("token-policy: max-lifetime={}\n", 30 * DAY));
     host.home.write(CREDENTIAL, WRONG_SECRET);
     host.home.write("secret", SECOND_SECRET);
+
     let (code, said, ran) = host.setup(&[]);
     assert!(code == 2 && said.contains("--connect yes") && ran.is_empty(), "{code}: {said}");
     assert!(said.contains("token spot@pve!spot, because its secret is wrong"), "{said}");
@@ -83,12 +84,14 @@ fn a_removed_token_and_its_acls_are_restored() {
     let host = connected(WORLD);
     let acl = "pveum acl modify /storage/nas --roles SpotStore --tokens spot@pve!spot";
     let add = "pveum user token add spot@pve spot --privsep 1 --output-format json";
+
     for (secret, cause) in [(Some(WRONG_SECRET), "it does not exist"), (None, "is missing")] {
         host.home.write("pve/user.cfg", USER);
         match secret {
             Some(secret) => host.home.write(CREDENTIAL, secret),
             None => fs::remove_file(host.home.path(CREDENTIAL)).expect("removed"),
         }
+
         let (said, ran) = repair(&host);
         assert!(said.contains(cause), "{said}");
         assert_eq!(ran, format!("{add}\n{acl}\n{RESTART}"));
@@ -110,6 +113,7 @@ fn an_expired_token_is_replaced_if_pve_refuses_it_after_an_extension() {
     host.home.write("pve/user.cfg", &format!("{USER}token:spot@pve!spot:{DAY}:1::\n"));
     host.home.write(CREDENTIAL, WRONG_SECRET);
     host.home.write("secret", SECOND_SECRET);
+
     let (said, ran) = repair(&host);
     assert!(said.contains("because it expired on 1970-01-02"), "{said}");
     assert!(ran.starts_with("pveum user token modify spot@pve spot --expire "), "{ran}");
@@ -122,10 +126,12 @@ fn a_token_that_expires_soon_is_renewed_but_stops_no_script() {
     let host = connected(&WORLD.replacen("555' }", "555', expires_in_days: 9 }", 1));
     let expiry = now().as_second() + 9 * DAY;
     host.home.write("pve/user.cfg", &format!("{USER}token:spot@pve!spot:{expiry}:1::\n"));
+
     let (_, said) = host.home.run(&["doctor"]);
     assert!(said.contains("the API token spot@pve!spot expires on"), "{said}");
     let (_, said, ran) = host.setup(&["--accept=no"]);
     assert!(said.contains("Step 2 of 5") && ran.is_empty(), "{said}");
+
     let (_, ran) = repair(&host);
     assert!(ran.contains("token modify") && !ran.contains(RESTART), "{ran}");
     assert_eq!(days_until_expiry(&ran), 365);
@@ -143,8 +149,12 @@ fn on_another_machine_the_steps_are_printed_and_a_new_secret_gets_its_restart() 
     fs::remove_dir_all(host.home.path("pve")).expect("removed");
     host.home.write("etc/policies/home.yaml", "hosts: { host1: { tier: low } }");
     host.home.write(CREDENTIAL, WRONG_SECRET);
-    let mut systemctl = Command::new(host.home.path("bin/systemctl"));
-    systemctl.current_dir(host.home.path("")).arg("restart").status().expect("it runs");
+    Command::new(host.home.path("bin/systemctl"))
+        .current_dir(host.home.path(""))
+        .arg("restart")
+        .status()
+        .expect("it runs");
+
     let (code, said, ran) = host.setup(&["--yes"]);
     assert!(code == 2 && ran.is_empty(), "{code}: {said}");
     for part in ["spot@pve!spot", "ACLs", CREDENTIAL, "restart the service"] {
@@ -171,6 +181,7 @@ fn spot_rights_follows_the_token_policy() {
         let path = format!("{}:/usr/bin:/bin", folder.path().display());
         run(Command::new(PROGRAM).env("PATH", path).args(["rights", "--read-only"])).1
     };
+
     for (policy, days) in [
         (r#"{"max-lifetime":"604800","default-to-max-lifetime":1}"#, 7),
         (r#""default-to-max-lifetime=1,max-lifetime=604800""#, 7),
