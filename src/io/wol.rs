@@ -301,7 +301,6 @@ mod tests {
     #[tokio::test]
     async fn packets_are_sent_only_to_wake_only() {
         let here = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let elsewhere = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let waker = NetworkWaker::new(vec![here.local_addr().unwrap()], |name| {
             assert_eq!(name, "wol-host3");
             Ok("1.2.3.4".into())
@@ -322,8 +321,10 @@ mod tests {
         assert_eq!(bytes[..first], magic_packet(targets[0].mac)[..]);
         let (second, _) = here.recv_from(&mut bytes).await.unwrap();
         assert_eq!((second, &bytes[102..106]), (106, &[1, 2, 3, 4][..]));
-        assert!(elsewhere.try_recv(&mut bytes).is_err());
-        assert!(here.try_recv(&mut bytes).is_err());
+
+        // Tokio's `try_recv` may report an empty socket without asking the kernel.
+        let nothing_more = here.into_std().unwrap().recv(&mut bytes).unwrap_err();
+        assert_eq!(nothing_more.kind(), std::io::ErrorKind::WouldBlock);
     }
 
     #[tokio::test]

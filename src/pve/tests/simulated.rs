@@ -291,8 +291,10 @@ fn renamed_hosts_take_effect_at_once() {
         assert_eq!(member(&seen, "big"), Some(true), "{:?}", seen.hosts);
         assert_eq!(seen.tasks[0].host, "big".into(), "the same list, but another name");
         assert_eq!(seen.hosts[&HostName::from("host2")].member, None);
-        let why = seen.gaps.iter().map(|gap| gap.why.as_str()).collect::<String>();
-        assert!(why.is_empty() || !why.contains("correct its URL in"), "{why}");
+
+        let membership = &seen.answers[&Question::Membership(host2)];
+        let why = &membership.answer.as_ref().unwrap_err().why;
+        assert!(why.contains("the address of host2 in spot.yaml is big's"), "{why}");
     });
 }
 
