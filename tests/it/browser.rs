@@ -2,7 +2,8 @@
 //! with a simulated cluster on loopback.
 //!
 //! There are no sleeps: the browser waits until an element is on the page, with a time limit.
-//! Without a browser the tests print a message, and `tests/run` counts them as skipped.
+//! The tests are `#[ignore]`d: `tests/run` includes them if it finds or can install the browser,
+//! and otherwise reports them as skipped.
 
 use std::fs;
 use std::io::Write;

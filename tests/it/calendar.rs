@@ -2,7 +2,7 @@
 //! one shares only the zones' offsets with the calendar.
 //!
 //! The default run covers 44 zones with two random times of day each. `SPOT_ALL_ZONES=1 cargo test
-//! --test calendar` covers all zones with a dozen. `SPOT_SEED=N` repeats a failed run.
+//! --test it calendar::` covers all zones with a dozen. `SPOT_SEED=N` repeats a failed run.
 
 use std::collections::BTreeSet;
 

@@ -2,8 +2,9 @@
 //! `docs/doors.md`, the built program and a simulated cluster, all on loopback.
 //!
 //! Only addresses and the token are inserted into that configuration. There are no sleeps: a
-//! waiting client repeats its request, like a browser. Without a proxy the tests print a message,
-//! and `tests/run` counts them as skipped.
+//! waiting client repeats its request, like a browser. The tests that need a proxy are
+//! `#[ignore]`d: `tests/run` includes them if it finds or can install the proxies, and otherwise
+//! reports them as skipped.
 
 use std::cell::Cell;
 use std::fs;

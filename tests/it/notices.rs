@@ -1,7 +1,8 @@
 //! Mail to a real server of Debian: `spot notify` with `aiosmtpd`, unencrypted and with TLS.
 //!
 //! Debian has no servers for ntfy, Gotify and webhooks, so `notify/tests.rs` has simple ones.
-//! Without `aiosmtpd` the test prints a message, and `tests/run` counts it as skipped.
+//! The test that needs `aiosmtpd` is `#[ignore]`d: `tests/run` includes it if it finds or can
+//! install that server, and otherwise reports it as skipped.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};

@@ -3,7 +3,7 @@
 //!
 //! The random inputs start from a corpus (`tests/fuzz/corpus`, and answers recorded from real
 //! servers), first unchanged and then with parts replaced. `PROPTEST_CASES=2000000 cargo test
-//! --test odd_inputs` sets their number.
+//! --test it odd_inputs::` sets their number.
 
 #[path = "../fuzz/claims.rs"]
 mod claims;

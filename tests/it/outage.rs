@@ -2,8 +2,9 @@
 //! files of `docs/outage.md`. Their shutdown command only writes a file.
 //!
 //! NUT lives in real time, and an outage takes hours. So the UPS is first led through its states,
-//! and what `spot` reads and `upsmon` does in each becomes the events of a story. Without NUT the
-//! test prints a message, and `tests/run` counts it as skipped.
+//! and what `spot` reads and `upsmon` does in each becomes the events of a story. The test is
+//! `#[ignore]`d: `tests/run` includes it if it finds or can install NUT, and otherwise reports it
+//! as skipped.
 
 use std::fs;
 use std::net::SocketAddr;

@@ -64,7 +64,7 @@ fn every_example_policy_matches_and_references_the_schema() {
     }
 }
 
-/// `SPOT_BLESS=1 cargo test --test policies` updates it.
+/// `SPOT_BLESS=1 cargo test --test it policies::` updates it.
 #[test]
 fn the_published_schema_is_up_to_date() {
     let output = spot().arg("schema").output();
