@@ -1,5 +1,5 @@
-//! An [`Operation`]: a move that has begun, with its purpose and its requests in flight. It never
-//! contains future steps; those are planned anew each turn.
+//! An [`Operation`]: a wake, power-off or other [`Move`] that has begun, with its requests in
+//! flight. It never contains future steps; those are planned anew each turn.
 //!
 //! A single total function, [`Operation::after`], is used both live and in replay: folding the
 //! journal's events restores exactly what was in progress when the power failed. An event that
@@ -90,11 +90,12 @@ pub enum OperationEvent {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_configured_votes: bool,
     },
-    /// Written after the answer.
+    /// Written after the response. `answer` becomes the [`InFlight::result`].
     Answered { request_id: RequestId, answer: RequestResult },
     /// Written when the outcome was observed.
     Settled { request_id: RequestId, outcome: Outcome },
-    /// The purpose was reached, given up, or is no longer wanted.
+    /// The purpose was reached, given up, or is no longer wanted. [`Operation::after`] rejects the
+    /// stage `Open` here.
     Ended { stage: OperationStage, because: String },
 }
 
@@ -105,12 +106,15 @@ pub struct Operation {
     pub since: Timestamp,
     pub stage: OperationStage,
     pub in_flight: BTreeMap<RequestId, InFlight>,
+
+    // Only wakes use the remaining fields.
     /// How often `spot` tried to send wake-up packets, and when last.
     #[serde(rename = "volleys")]
     pub wake_rounds: u32,
     #[serde(rename = "last_volley")]
     pub last_wake_round: Option<Timestamp>,
-    /// How many of those rounds could not be sent.
+    /// How many of those rounds are not known to have been sent. Unlike
+    /// [`WakeAttempt::undelivered`], this includes those with an ambiguous result.
     #[serde(default)]
     pub failed_rounds: u32,
     /// The fingerprint of the wake settings with which packets were really sent; a successful test
@@ -131,7 +135,7 @@ pub struct Operation {
     #[serde(default)]
     #[serde(rename = "partly")]
     pub partial_failure: Option<String>,
-    /// The ways that were tried, if the policy names them; the present one last.
+    /// The attempts with each wake method, if the policy names methods; the present one last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ways: Vec<WakeAttempt>,
 }
@@ -153,28 +157,29 @@ pub struct WakeAttempt {
 
 impl WakeAttempt {
     fn intend(attempts: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
-        let first = WakeAttempt {
-            way: step.way.clone(),
-            since: at,
-            rounds: 0,
-            undelivered: 0,
-            accepted_at: None,
-            cut: None,
-        };
-        let mut attempt = attempts.pop_if(|last| last.way == step.way).unwrap_or(first);
+        if attempts.last().is_none_or(|last| last.way != step.way) {
+            attempts.push(WakeAttempt {
+                way: step.way.clone(),
+                since: at,
+                rounds: 0,
+                undelivered: 0,
+                accepted_at: None,
+                cut: None,
+            });
+        }
+        let attempt = attempts.last_mut().expect("there is an attempt with this wake method");
 
         attempt.rounds += 1;
         if step.cut {
             attempt.cut = Some(at);
             attempt.accepted_at = None;
         }
-        attempts.push(attempt);
     }
 
-    fn answer(&mut self, step: &WakeStep, asked: Timestamp, answer: &RequestResult) {
-        match answer {
+    fn record_result(&mut self, step: &WakeStep, requested_at: Timestamp, result: &RequestResult) {
+        match result {
             RequestResult::Sent { .. } | RequestResult::Accepted { .. } if !step.cut => {
-                self.accepted_at.get_or_insert(asked);
+                self.accepted_at.get_or_insert(requested_at);
             }
             RequestResult::Refused { .. } | RequestResult::Undelivered { .. } => {
                 self.undelivered += 1
@@ -223,11 +228,10 @@ impl Operation {
     /// An ended operation still accepts answers and outcomes of its requests in flight, because
     /// PVE finishes what it has accepted. It accepts no new intent and no second end.
     pub fn after(mut self, event: &OperationEvent) -> Result<Operation, OutOfOrder> {
-        let out_of_order = |name| Err(OutOfOrder { id: self.id, stage: self.stage, event: name });
         match event {
             OperationEvent::Intended { request_id, request, at, by_configured_votes: _ } => {
-                if self.stage != OperationStage::Open || self.in_flight.contains_key(request_id) {
-                    return out_of_order("intended");
+                if !self.open() || self.in_flight.contains_key(request_id) {
+                    return Err(self.out_of_order("intended"));
                 }
 
                 // Packets have no outcome of their own: the host is seen, or it is not.
@@ -239,50 +243,64 @@ impl Operation {
                     self.last_wake_round = Some(*at);
                 }
 
-                let asked = InFlight { request: request.clone(), requested_at: *at, result: None };
-                self.in_flight.insert(*request_id, asked);
+                let in_flight =
+                    InFlight { request: request.clone(), requested_at: *at, result: None };
+                self.in_flight.insert(*request_id, in_flight);
             }
             OperationEvent::Answered { request_id, answer } => {
-                match self.in_flight.get_mut(request_id) {
-                    // Packets are done once they are sent.
-                    Some(InFlight {
-                        request: Request::Wake { targets, step, .. },
-                        requested_at: asked,
-                        ..
-                    }) => {
-                        if let Some((step, tried)) = step.as_ref().zip(self.ways.last_mut()) {
-                            tried.answer(step, *asked, answer);
-                        }
-
-                        let fingerprint = match step {
-                            Some(step) => step.fingerprint.clone(),
-                            None => WolTarget::fingerprint(targets),
-                        };
-                        self.in_flight.remove(request_id);
-                        self.record_wake_result(answer, fingerprint);
-                    }
-                    Some(asked) if asked.result.is_none() => asked.result = Some(answer.clone()),
-                    Some(_) | None => return out_of_order("answered"),
-                }
+                self.record_result(*request_id, answer)?;
             }
             OperationEvent::Settled { request_id, .. } => {
                 if self.in_flight.remove(request_id).is_none() {
-                    return out_of_order("settled");
+                    return Err(self.out_of_order("settled"));
                 }
             }
-            OperationEvent::Ended { stage, .. } => match (self.stage, stage) {
-                (
-                    OperationStage::Open,
-                    OperationStage::Done | OperationStage::Failed | OperationStage::Dropped,
-                ) => self.stage = *stage,
-                (OperationStage::Open, OperationStage::Open)
-                | (OperationStage::Done | OperationStage::Failed | OperationStage::Dropped, _) => {
-                    return out_of_order("ended");
+            OperationEvent::Ended { stage, .. } => {
+                if !self.open() || *stage == OperationStage::Open {
+                    return Err(self.out_of_order("ended"));
                 }
-            },
+                self.stage = *stage;
+            }
         }
 
         Ok(self)
+    }
+
+    fn out_of_order(&self, event: &'static str) -> OutOfOrder {
+        OutOfOrder { id: self.id, stage: self.stage, event }
+    }
+
+    fn record_result(
+        &mut self,
+        request_id: RequestId,
+        result: &RequestResult,
+    ) -> Result<(), OutOfOrder> {
+        let Some(in_flight) = self.in_flight.get_mut(&request_id) else {
+            return Err(self.out_of_order("answered"));
+        };
+
+        if let Request::Wake { targets, step, .. } = &in_flight.request {
+            if let Some(step) = step
+                && let Some(attempt) = self.ways.last_mut()
+            {
+                attempt.record_result(step, in_flight.requested_at, result);
+            }
+            let fingerprint = match step {
+                Some(step) => step.fingerprint.clone(),
+                None => WolTarget::fingerprint(targets),
+            };
+
+            // Packets are done once they are sent.
+            self.in_flight.remove(&request_id);
+            self.record_wake_result(result, fingerprint);
+            return Ok(());
+        }
+
+        if in_flight.result.is_some() {
+            return Err(self.out_of_order("answered"));
+        }
+        in_flight.result = Some(result.clone());
+        Ok(())
     }
 
     /// Records how a round of a wake ended. `fingerprint` is that of the settings it used.
@@ -350,17 +368,13 @@ mod tests {
         Request::PowerOff { host: HostName::from("host3") }
     }
 
+    fn intended(request_id: RequestId, request: Request) -> OperationEvent {
+        OperationEvent::Intended { request_id, request, at: at(), by_configured_votes: false }
+    }
+
     fn events() -> [(&'static str, OperationEvent); 4] {
         [
-            (
-                "intended",
-                OperationEvent::Intended {
-                    request_id: 1,
-                    request: power_off(),
-                    at: at(),
-                    by_configured_votes: false,
-                },
-            ),
+            ("intended", intended(1, power_off())),
             (
                 "answered",
                 OperationEvent::Answered {
@@ -380,6 +394,10 @@ mod tests {
     /// order.
     #[test]
     fn every_pair_of_stage_and_event_is_defined() {
+        let asked = InFlight { request: power_off(), requested_at: at(), result: None };
+        let answered =
+            InFlight { result: Some(RequestResult::Accepted { task: None }), ..asked.clone() };
+
         let mut table = String::new();
         for stage in [
             OperationStage::Open,
@@ -387,17 +405,13 @@ mod tests {
             OperationStage::Failed,
             OperationStage::Dropped,
         ] {
-            for (state, asked) in
-                [("nothing", None), ("asked", Some(false)), ("answered", Some(true))]
+            for (state, in_flight) in
+                [("nothing", None), ("asked", Some(&asked)), ("answered", Some(&answered))]
             {
                 let mut before = Operation::begun(7, Move::PowerOff("host3".into()), at());
                 before.stage = stage;
-                if let Some(answered) = asked {
-                    let answered = answered.then_some(RequestResult::Accepted { task: None });
-                    before.in_flight.insert(
-                        1,
-                        InFlight { request: power_off(), requested_at: at(), result: answered },
-                    );
+                if let Some(in_flight) = in_flight {
+                    before.in_flight.insert(1, in_flight.clone());
                 }
 
                 let taken: Vec<&str> = events()
@@ -411,11 +425,18 @@ mod tests {
 
         assert_eq!(
             table,
-            "Open nothing: intended ended\nOpen asked: answered settled ended\n\
+            "Open nothing: intended ended\n\
+             Open asked: answered settled ended\n\
              Open answered: settled ended\n\
-             Done nothing: \nDone asked: answered settled\nDone answered: settled\n\
-             Failed nothing: \nFailed asked: answered settled\nFailed answered: settled\n\
-             Dropped nothing: \nDropped asked: answered settled\nDropped answered: settled\n"
+             Done nothing: \n\
+             Done asked: answered settled\n\
+             Done answered: settled\n\
+             Failed nothing: \n\
+             Failed asked: answered settled\n\
+             Failed answered: settled\n\
+             Dropped nothing: \n\
+             Dropped asked: answered settled\n\
+             Dropped answered: settled\n"
         );
     }
 
@@ -423,35 +444,25 @@ mod tests {
     fn rounds_of_packets_are_counted() {
         let wake = Request::Wake { host: "host3".into(), targets: vec![], step: None };
         let operation = Operation::begun(1, Move::Wake("host3".into()), at())
-            .after(&OperationEvent::Intended {
-                request_id: 1,
-                request: wake,
-                at: at(),
-                by_configured_votes: false,
-            })
+            .after(&intended(1, wake))
             .unwrap();
         assert_eq!((operation.wake_rounds, operation.last_wake_round), (1, Some(at())));
     }
 
     #[test]
-    fn packets_with_other_wake_settings_prove_none() {
+    fn changed_wake_settings_are_detected() {
         let send = |wake: Operation, request_id, mac: &str| {
-            let mac = mac.parse().unwrap();
-            let relay = None;
             let target = WolTarget {
-                mac,
+                mac: mac.parse().unwrap(),
                 broadcast: None,
                 interface: None,
                 password_credential: None,
-                relay,
+                relay: None,
             };
             let request = Request::Wake { host: "host3".into(), targets: vec![target], step: None };
-            let at = at();
-            let by_configured_votes = false;
             let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };
-            let asked = OperationEvent::Intended { request_id, request, at, by_configured_votes };
             let sent = OperationEvent::Answered { request_id, answer };
-            wake.after(&asked).unwrap().after(&sent).unwrap()
+            wake.after(&intended(request_id, request)).unwrap().after(&sent).unwrap()
         };
 
         let wake = Operation::begun(1, Move::Wake("host3".into()), at());
