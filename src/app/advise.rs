@@ -350,8 +350,9 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         }
         if verdict != Verdict::Declined {
             next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
-            let sentence = quorum_line::left_to_do(&answers);
-            next_steps.extend(sentence.map(|sentence| NextStep { sentence, commands: Vec::new() }));
+            if let Some(sentence) = quorum_line::left_to_do(&answers) {
+                next_steps.push(NextStep { sentence, commands: Vec::new() });
+            }
         }
     }
 

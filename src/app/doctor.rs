@@ -7,6 +7,7 @@
 
 mod apis;
 mod backups;
+mod busy_checks;
 pub mod candidates;
 mod door_addresses;
 mod firewall;
@@ -21,7 +22,6 @@ mod knocks;
 mod machines;
 mod moves;
 mod needs;
-mod own_checks;
 mod policy_zone;
 mod problems;
 mod quorum;
@@ -323,7 +323,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     waking::waking(&doctor, &mut findings).await;
     upkeep::upkeep(&doctor, &mut findings).await?;
     machines::machines(&doctor, &mut findings).await?;
-    own_checks::own_checks(&doctor, &mut findings).await;
+    busy_checks::busy_checks(&doctor, &mut findings).await;
     hooks::hooks(&doctor, &mut findings).await;
     http_doors::http_doors(&doctor, &mut findings);
     door_addresses::door_addresses(&doctor, &mut findings).await?;
@@ -336,7 +336,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     needs::needs(&doctor, &mut findings);
     moves::moves(&doctor, &mut findings).await?;
 
-    Ok(Examination { findings, disarmed: waking::disarmed(&doctor), unreachable })
+    Ok(Examination { findings, disarmed: waking::disarmed_hosts(&doctor), unreachable })
 }
 
 /// One observation of the cluster, shared by all checks.
@@ -431,6 +431,30 @@ impl<'a> DoctorContext<'a> {
             Some(only) if self.seen.standalone_is_off() => format!(" while {} is off", only.host),
             _ if self.seen.quorate.is_some() => format!(": {why}"),
             _ => String::new(),
+        }
+    }
+
+    /// The report of `host`, if it could be read.
+    fn report(&self, host: &HostName) -> Option<&ReportFacts> {
+        self.reports.get(host)?.as_ref().ok()
+    }
+
+    fn host_policy(&self, host: &HostName) -> Option<&'a spot_policy::Host> {
+        self.policy?.host(host)
+    }
+
+    /// Says why `host` does not respond, and what was not checked as a consequence.
+    fn unreachable(&self, host: &HostName, consequence: &str) -> Diagnosis {
+        if self.is_off(host) {
+            Diagnosis {
+                sentence: format!("{host} is off, so {consequence}"),
+                remedy: "try again while it is on".to_owned(),
+            }
+        } else {
+            Diagnosis {
+                sentence: format!("{host} could not be asked, so {consequence}"),
+                remedy: FIX_EARLIER_PROBLEM.to_owned(),
+            }
         }
     }
 

@@ -38,7 +38,7 @@ use crate::terminal::{Exit, OutputArgs, hints, output};
 use crate::{check, connect, doctor, quorum};
 
 /// The name of user and token in the README.
-const USUAL_TOKEN: &str = "spot@pve!spot";
+const DEFAULT_TOKEN: &str = "spot@pve!spot";
 /// The answer that means "no address".
 const NONE: &str = "none";
 
@@ -423,7 +423,7 @@ async fn ask_token(
         flag: "--token-id",
         text: &text,
         given: args.token_id.as_deref(),
-        proposal: Some(USUAL_TOKEN),
+        proposal: Some(DEFAULT_TOKEN),
     };
     let given = match (&args.token_file, &args.token_env) {
         (Some(file), _) => Some(discovery::secret_in_file(file)?),

@@ -189,8 +189,9 @@ impl Interview<'_> {
         for host in self.home.sleepers() {
             let current = tariff.saved_watts(&self.home.policy, host);
             let text = format!("How many watts does {host} draw when idle? Enter keeps {current}");
-            let watts = self.prompter.optional(&text, options::watts)?;
-            tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
+            if let Some(watts) = self.prompter.optional(&text, options::watts)? {
+                tariff.watts.insert(host.clone(), watts);
+            }
         }
         Ok(())
     }

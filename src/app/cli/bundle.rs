@@ -518,7 +518,9 @@ impl Bundle {
                     (Some(Value::Object(merged)), Value::Object(more)) => {
                         merged.extend(more.clone())
                     }
-                    (_, value) => drop(policy.insert(key.clone(), value.clone())),
+                    (_, value) => {
+                        policy.insert(key.clone(), value.clone());
+                    }
                 }
             }
         }

@@ -102,10 +102,14 @@ impl<'f> ConfigReader<'f> {
         faults
     }
 
-    /// Reports a fault at a key, in one sentence with its remedy. Always returns `None`, so that a
-    /// caller can return the result.
-    fn fault<T>(&mut self, at: &Located<'_>, why: impl Into<String>) -> Option<T> {
+    /// Reports an error at a key, in one sentence with its remedy.
+    fn report(&mut self, at: &Located<'_>, why: impl Into<String>) {
         self.read.error(&at.key_place(), why, "");
+    }
+
+    /// Like [`Self::report`], but returns `None` for the caller to pass on.
+    fn fault<T>(&mut self, at: &Located<'_>, why: impl Into<String>) -> Option<T> {
+        self.report(at, why);
         None
     }
 

@@ -56,7 +56,9 @@ impl Doorbell for Bell {
         } else if former == ArpProxyReport::Proxying {
             tracing::info!("door {door} no longer answers at the address of its guest or machine");
         }
-        self.reports.send_modify(|reports| drop(reports.insert(door.clone(), report)));
+        self.reports.send_modify(|reports| {
+            reports.insert(door.clone(), report);
+        });
         true
     }
 

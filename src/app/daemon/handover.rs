@@ -22,14 +22,14 @@ pub fn restore_state_ownership(state: &Path) {
     if !Uid::effective().is_root() {
         return;
     }
-    let Ok(folder) = open(state) else { return };
+    let Ok(folder) = open_directory(state) else { return };
     let Ok(owner) = folder.metadata() else { return };
     if owner.uid() != 0 {
         chown_entries(&folder, &owner, DEEPEST);
     }
 }
 
-fn open(folder: &Path) -> std::io::Result<File> {
+fn open_directory(folder: &Path) -> std::io::Result<File> {
     let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW;
     OpenOptions::new().read(true).custom_flags(flags.bits()).open(folder)
 }
@@ -46,7 +46,7 @@ fn chown_entries(folder: &File, owner: &Metadata, levels_left: u32) {
         }
 
         if metadata.is_dir() && levels_left > 0 {
-            let Ok(inner) = open(&path) else { continue };
+            let Ok(inner) = open_directory(&path) else { continue };
             chown_entries(&inner, owner, levels_left - 1);
         }
         if let Err(why) = lchown(&path, Some(owner.uid()), Some(owner.gid())) {

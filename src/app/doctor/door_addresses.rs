@@ -109,10 +109,11 @@ pub(super) async fn observe_guest_configs(
 fn check_capability(status: Option<&Status>, findings: &mut DoctorFindings) {
     let mut results = findings.start("door_capability", "the status of the running service");
     let Some(status) = status else {
-        return results.unknown(
+        results.unknown(
             "doors with `ports` need the capability CAP_NET_RAW; start the service to check for it",
             "",
         );
+        return;
     };
 
     let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
@@ -152,26 +153,29 @@ async fn check_network(
         Err(why) => return fault(results, blocked!("door_unusable/failed", door = name, why)),
     };
     if interface.is_wireless() {
-        return results.fault(
+        results.fault(
             format!(
                 "door {name} would listen on {}, and Wi-Fi passes on no frames for other devices",
                 interface.name
             ),
             "connect the machine of spot by cable",
         );
+        return;
     }
     if let Some((bridge, vlan)) = interface.vlan_on_plain_bridge() {
-        return results.warning(
+        results.warning(
             format!("door {name} listens on {bridge}.{vlan}, but {bridge} is not VLAN-aware"),
             format!("move that address to the bridge {bridge}v{vlan}, or make {bridge} VLAN-aware"),
         );
+        return;
     }
 
     if !is_permitted() {
-        return results.unknown(
+        results.unknown(
             format!("only root can check whether another device has {address}"),
             "run spot doctor as root",
         );
+        return;
     }
     let may_run = door_address::sleep(door, seen, ledger) == Sleep::MayRun;
     check_owner_of_address(name, sleeper, &interface, may_run, results).await;

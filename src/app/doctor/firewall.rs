@@ -82,20 +82,24 @@ pub(super) async fn firewall(
 ) {
     let listeners = listeners(config, policy);
     let Some((owner, label)) = owner(&config.here, seen) else { return };
-    let Some(asked) = &seen.seen_from else { return };
+    let Some(api_host) = &seen.seen_from else { return };
     if listeners.is_empty() {
         return;
     }
 
     let mut results = findings.start(CODE, format!("PVE's firewall options and rules for {label}"));
     let manual = "if it is on, add the rules in \"PVE's firewall\" of the manual's \"Installing\"";
-    let hosts_subnet = subnet_of_hosts(config, survey, asked).await;
+    let hosts_subnet = subnet_of_hosts(config, survey, api_host).await;
     let local_network = hosts_subnet.as_ref().map(Subnet::range);
-    let firewall = match survey.firewall(asked, &owner, local_network).await {
+    let firewall = match survey.firewall(api_host, &owner, local_network).await {
         Ok(Some(firewall)) => firewall,
-        Ok(None) => return results.good(format!("PVE's firewall is off for {label}")),
+        Ok(None) => {
+            results.good(format!("PVE's firewall is off for {label}"));
+            return;
+        }
         Err(why) => {
-            return results.unknown(format!("PVE's firewall could not be read: {why}"), manual);
+            results.unknown(format!("PVE's firewall could not be read: {why}"), manual);
+            return;
         }
     };
 
@@ -108,7 +112,8 @@ pub(super) async fn firewall(
                 "PVE's firewall is on for {label}, and this machine is in no subnet of the hosts, \
                  so spot cannot tell which rules it needs"
             );
-            return results.warning(sentence, manual);
+            results.warning(sentence, manual);
+            return;
         };
         if !listener.is_admitted(&firewall, subnet) {
             blocked.push(&listener.name);
@@ -119,7 +124,8 @@ pub(super) async fn firewall(
     blocked.dedup();
     if blocked.is_empty() {
         let names = list(listeners.iter().map(|listener| &listener.name));
-        return results.good(format!("PVE's firewall for {label} admits {names}"));
+        results.good(format!("PVE's firewall for {label} admits {names}"));
+        return;
     }
     results.warning(
         format!("PVE's firewall is on for {label}, and has no rule that admits {}", list(blocked)),

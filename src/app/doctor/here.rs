@@ -20,12 +20,13 @@ pub(super) fn here(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
             Here::Guest(guest) => format!("here: {{ vmid: {guest} }}"),
             Here::Host(_) | Here::Outside | Here::Unknown => format!("here: {}", described(found)),
         };
-        return results.fault(
+        results.fault(
             format!("{why}, so spot runs there, and spot.yaml does not say so"),
             format!(
                 "write `{written}` into spot.yaml, or spot may power off the host that it runs on"
             ),
         );
+        return;
     }
 
     let confirmation = if detected.is_some() { ", as its network shows" } else { "" };

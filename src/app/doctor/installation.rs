@@ -294,7 +294,8 @@ async fn clock(config: &Config, findings: &mut DoctorFindings) {
     let mut results = findings.start("clock", "timedatectl show --property=NTPSynchronized");
     match RealClock::new(false).ask_state().await {
         ClockState::Synchronised | ClockState::Vouched => {
-            return results.good("this machine's clock is synchronised");
+            results.good("this machine's clock is synchronised");
+            return;
         }
         ClockState::Unsynchronised if service_trusts_clock(config).await => results.warning(
             "this machine's clock has lost its time server; spot trusts it until the next reboot",

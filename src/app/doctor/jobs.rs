@@ -73,14 +73,16 @@ async fn high_availability(
     let services = match services {
         Ok(services) => services,
         Err(why) => {
-            return results.unknown(
+            results.unknown(
                 format!("whether the HA manager runs guests is not known: {why}"),
                 "try again",
             );
+            return;
         }
     };
     if services.is_empty() {
-        return results.good("the HA manager runs no guest");
+        results.good("the HA manager runs no guest");
+        return;
     }
 
     let guests = list(&services);
@@ -133,7 +135,8 @@ async fn replication(
     let jobs = match doctor.survey.replications(api_host).await {
         Ok(jobs) => jobs,
         Err(why) => {
-            return results.unknown(format!("replication jobs are not known: {why}"), "try again");
+            results.unknown(format!("replication jobs are not known: {why}"), "try again");
+            return;
         }
     };
 
@@ -218,10 +221,12 @@ fn backups(
     let jobs = match answer_to(&doctor.seen, &Question::BackupJobs) {
         Some(Ok(Answer::BackupJobs(jobs))) => jobs,
         Some(Err(why)) => {
-            return results.unknown(format!("backup jobs are not known: {why}"), "try again");
+            results.unknown(format!("backup jobs are not known: {why}"), "try again");
+            return;
         }
         Some(Ok(_)) | None => {
-            return results.with_code("backup_jobs").unknown(JOBS_NOT_LISTED, "try again");
+            results.with_code("backup_jobs").unknown(JOBS_NOT_LISTED, "try again");
+            return;
         }
     };
     let storages = match answer_to(&doctor.seen, &Question::Storages) {
@@ -361,7 +366,8 @@ fn served_storages(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut D
         "GET /storage and the addresses in the hosts' reports, against `serves` of the policies",
     );
     if doctor.seen.last_answer(&Question::Storages).is_none() {
-        return results.unknown("the storages of PVE could not be read", "try again");
+        results.unknown("the storages of PVE could not be read", "try again");
+        return;
     }
 
     let addresses = doctor

@@ -55,7 +55,8 @@ async fn check_machine(
 ) {
     let mut results = findings.start_with(row!(MACHINES, "machine/how", host));
     if !doctor.seen.is_machine(host) {
-        return results.record(FindingState::Fault, row!(MACHINES, "machine/host", host));
+        results.record(FindingState::Fault, row!(MACHINES, "machine/host", host));
+        return;
     }
     if doctor.policy.is_some_and(|policy| policy.host(host).is_none()) {
         results.record(FindingState::Warning, row!(MACHINES, "machine/unmanaged", host));
@@ -78,7 +79,8 @@ async fn check_machine(
                 .record(FindingState::Unknown, row!(MACHINES, "machine/silent", host, why));
         }
         ProbeResult::Stranger(why) => {
-            return results.record(FindingState::Fault, row!(MACHINES, "machine/stranger", why));
+            results.record(FindingState::Fault, row!(MACHINES, "machine/stranger", why));
+            return;
         }
     }
 
@@ -123,10 +125,9 @@ async fn check_ssh_login(
             (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
         }
         Some(_) | None => {
-            return results.record(
-                FindingState::Unknown,
-                row!(MACHINES, "machine_login/untried", host, user),
-            );
+            results
+                .record(FindingState::Unknown, row!(MACHINES, "machine_login/untried", host, user));
+            return;
         }
     };
 
@@ -156,10 +157,12 @@ async fn check_way(
     if let Some(program) = doctor.config.machines.ways[way].program()
         && !Path::new(program).is_file()
     {
-        return results.record(FindingState::Fault, row!(MACHINES, "way/no_program", way, program));
+        results.record(FindingState::Fault, row!(MACHINES, "way/no_program", way, program));
+        return;
     }
     if !doctor.config.machines.ways[way].is_readable() {
-        return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
+        results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
+        return;
     }
 
     match machines::read(link, &doctor.config.machines, way).await {

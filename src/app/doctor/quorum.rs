@@ -138,12 +138,13 @@ fn power_cut_risks(
         return;
     }
     if evidence.values().any(|view| view.flags.contains("WaitForAll")) {
-        return results.with_code("wait_for_all").warning(
+        results.with_code("wait_for_all").warning(
             "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So \
              spot cannot wake them after a power cut",
             "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns \
              it on)",
         );
+        return;
     }
 
     // Without quorum PVE starts no guest, so a `spot` in a guest could not wake any host either.
@@ -178,10 +179,11 @@ fn votes(
     let file = match answer_to(&doctor.seen, &Question::ConfiguredVotes) {
         Some(Ok(Answer::ConfiguredVotes(file))) => file,
         Some(Err(why)) => {
-            return results.unknown(
+            results.unknown(
                 format!("the configured votes are not known{}", doctor.cause_suffix(&why)),
                 "fix the problem above first, and try again",
             );
+            return;
         }
         Some(Ok(_)) | None => return,
     };
@@ -190,7 +192,8 @@ fn votes(
         doctor.seen.config_version.filter(|running_version| *running_version < file.config_version)
     {
         let (why, remedy) = conf_not_loaded("corosync.conf", file.config_version, running_version);
-        return results.fault(format!("{why}, so no host is powered off"), remedy.to_string());
+        results.fault(format!("{why}, so no host is powered off"), remedy.to_string());
+        return;
     }
 
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as
@@ -233,7 +236,8 @@ fn uneven_votes(
         if !shared.is_empty() {
             sentence += &format!(" (shared storage: {})", list(shared));
         }
-        return results.warning(sentence, format!("{remedy}; `spot quorum --advise` shows how"));
+        results.warning(sentence, format!("{remedy}; `spot quorum --advise` shows how"));
+        return;
     }
 
     let all = votes.values().sum::<u32>() + qdevice_votes(evidence);

@@ -122,7 +122,7 @@ impl<'a> Route<'a> {
         host: &'a Host,
         with_ipv4: &'a [String],
     ) -> Route<'a> {
-        let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
+        let report = doctor.report(name);
         let mut addresses =
             report.map(|report| report.wired_addresses(&host.macs)).unwrap_or_default();
         if addresses.is_empty() {

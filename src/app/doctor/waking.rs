@@ -15,18 +15,20 @@ use spot_service::journal::Journal;
 use super::wake_cards::{
     bond_warnings, how_to_enable, lacp_warning, unnamed_mac_warning, use_better_card, with_mac,
 };
-use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::check::Diagnosis;
 use crate::check::warnings::false_broadcasts;
 use crate::connect;
 
 pub(super) async fn waking(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
-    broadcasts(doctor, findings);
+    check_broadcasts(doctor, findings);
+
+    // The check `journal` reports an unreadable journal. Here it counts as an empty one.
     let ledger = Journal::read_only(&connect::journal_path(doctor.config))
         .and_then(|journal| journal.replay())
         .ok();
     for name in doctor.hosts_that_may_sleep() {
-        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
+        let Some(host) = doctor.host_policy(name) else { continue };
         if doctor.seen.hosts.get(name).is_some_and(|observed| !observed.listed) {
             continue;
         }
@@ -38,7 +40,7 @@ pub(super) async fn waking(doctor: &DoctorContext<'_>, findings: &mut DoctorFind
     }
 }
 
-fn broadcasts(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+fn check_broadcasts(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     let Some(policy) = doctor.policy else { return };
     for warning in false_broadcasts(policy, &doctor.seen) {
         let how = "`wake.broadcast` of the policies, against the addresses in GET /cluster/status";
@@ -56,22 +58,25 @@ async fn check_mac(
     let mut results =
         findings.start("wake_mac", format!("`mac` of {name}, its node config and its report"));
 
-    if host.macs.is_empty() && host.can_wake() {
-        return;
-    }
     if host.macs.is_empty() {
-        results.fault(
-            format!("{name} has no `mac` in its policy, so it can never be woken"),
-            format!("add `mac:` to {name}; while it is on: ssh root@{name} ip -br link"),
-        );
-        return results.covers((BlockCode::NoMac, name));
+        // A host with another wake method, such as a BMC or a smart plug, needs no MAC address.
+        if !host.can_wake() {
+            results.fault(
+                format!("{name} has no `mac` in its policy, so it can never be woken"),
+                format!("add `mac:` to {name}; while it is on: ssh root@{name} ip -br link"),
+            );
+            results.covers((BlockCode::NoMac, name));
+        }
+        return;
     }
 
     let Some(node) = doctor.awake.get(name) else {
-        return results.add(FindingState::Unknown, unchecked_address(doctor, name, host));
+        let consequence = format!("its MAC address {} cannot be checked", list(&host.macs));
+        results.add(FindingState::Unknown, doctor.unreachable(name, &consequence));
+        return;
     };
-    let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
-    let nics = report.map(|report| report.nics.as_slice()).filter(|nics| !nics.is_empty());
+    let nics =
+        doctor.report(name).map(|report| report.nics.as_slice()).filter(|nics| !nics.is_empty());
     compare_with_pve(doctor, name, node, host, nics, &mut results).await;
 
     let wrong = host.macs.iter().find(|mac| !may_have(nics, **mac));
@@ -86,27 +91,9 @@ async fn check_mac(
                 format!("{name} has no network card {mac}"),
                 format!(
                     "correct `mac:` of {name} in its policy; its network cards: {}",
-                    list_cards(doctor, name, nics)
+                    list_nics(doctor, name, nics)
                 ),
             );
-        }
-    }
-}
-
-/// Why the address of a host that does not answer cannot be checked.
-fn unchecked_address(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Diagnosis {
-    let macs = list(&host.macs);
-    if doctor.is_off(name) {
-        Diagnosis {
-            sentence: format!("{name} is off, so its MAC address {macs} cannot be checked"),
-            remedy: "try again while it is on".to_owned(),
-        }
-    } else {
-        Diagnosis {
-            sentence: format!(
-                "{name} could not be asked, so its MAC address {macs} cannot be checked"
-            ),
-            remedy: FIX_EARLIER_PROBLEM.to_owned(),
         }
     }
 }
@@ -127,13 +114,17 @@ async fn compare_with_pve(
 ) {
     let is_policy_plausible = host.macs.iter().all(|mac| may_have(nics, *mac));
     let property = doctor.survey.wake_property(name, node).await;
-    if property == Ok(None) && is_policy_plausible && !doctor.config.standalone {
+    if property == Ok(None)
+        && is_policy_plausible
+        && !doctor.config.standalone
+        && let Some(mac) = host.macs.first()
+    {
         results.warning(
             format!(
                 "PVE has no MAC address for {name}, so `pvenode wakeonlan` cannot wake it without \
                  spot"
             ),
-            format!("run this on {name}: pvenode config set --wakeonlan {}", host.macs[0]),
+            format!("run this on {name}: pvenode config set --wakeonlan {mac}"),
         );
     }
 
@@ -149,7 +140,7 @@ async fn compare_with_pve(
                 ),
                 format!(
                     "`pvenode config set --wakeonlan MAC` on {name}, with one of its own: {}",
-                    list_cards(doctor, name, nics)
+                    list_nics(doctor, name, nics)
                 ),
             );
         }
@@ -166,7 +157,7 @@ async fn compare_with_pve(
 }
 
 /// The hosts that only a packet can wake, and whose card is not set to do so.
-pub(super) fn disarmed(doctor: &DoctorContext<'_>) -> Vec<HostName> {
+pub(super) fn disarmed_hosts(doctor: &DoctorContext<'_>) -> Vec<HostName> {
     doctor
         .hosts_that_may_sleep()
         .into_iter()
@@ -176,16 +167,26 @@ pub(super) fn disarmed(doctor: &DoctorContext<'_>) -> Vec<HostName> {
 }
 
 fn is_disarmed(doctor: &DoctorContext<'_>, name: &HostName) -> bool {
-    let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { return false };
+    let Some(host) = doctor.host_policy(name) else { return false };
     if host.wake.by.iter().any(|way| way != PACKET) {
         return false;
     }
-    // The states in which a card would not wake its host sort before `Unknown`.
-    reported_card(doctor, name, host).is_some_and(|card| card.wol < WolState::Unknown)
+    reported_card(doctor, name, host).is_some_and(|card| prevents_wake(card.wol))
+}
+
+fn prevents_wake(state: WolState) -> bool {
+    match state {
+        WolState::Missing
+        | WolState::Unplugged
+        | WolState::Unshown
+        | WolState::Unsupported
+        | WolState::Disarmed => true,
+        WolState::Unknown | WolState::Armed => false,
+    }
 }
 
 fn reported_card(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Option<WakeCard> {
-    WakeCard::best_for(&doctor.reports.get(name)?.as_ref().ok()?.cards, &host.macs)
+    WakeCard::best_for(&doctor.report(name)?.cards, &host.macs)
 }
 
 /// What `ethtool` shows in the host's report. A finding is a fault only if it is new since the
@@ -199,8 +200,9 @@ fn check_card(
 ) {
     let mut results =
         findings.start("wake_card", format!("the output of `ethtool` in the report of {name}"));
-    let Some(reported) = reported_card(doctor, name, host) else {
-        if !host.macs.is_empty() && doctor.reports.get(name).is_some_and(Result::is_ok) {
+    let Some(report) = doctor.report(name) else { return };
+    let Some(reported) = WakeCard::best_for(&report.cards, &host.macs) else {
+        if !host.macs.is_empty() {
             results.unknown(
                 format!(
                     "the report of {name} has no physical NIC with its MAC address, so none was \
@@ -212,10 +214,9 @@ fn check_card(
         return;
     };
 
-    let Some(Ok(report)) = doctor.reports.get(name) else { return };
     if let Some(bond) = report.bond_of(&reported.name) {
-        let is_tested = record.is_some_and(|record| has_woken(host, record));
-        let lacp = if is_tested { None } else { lacp_warning(name, &bond) };
+        let was_woken = record.is_some_and(|record| has_woken(host, record));
+        let lacp = if was_woken { None } else { lacp_warning(name, &bond) };
         for warning in bond_warnings(name, &bond, &host.macs).into_iter().chain(lacp) {
             results.add(FindingState::Warning, warning);
         }
@@ -224,7 +225,8 @@ fn check_card(
     }
 
     let Some(Diagnosis { sentence, remedy }) = card_fault(doctor, name, report, &reported) else {
-        return report_faultless_card(name, &reported, &mut results);
+        report_faultless_card(name, &reported, &mut results);
+        return;
     };
     if record.is_some_and(|record| endangers_wake(record, reported.wol, &host.wake.by)) {
         let sentence =
@@ -294,7 +296,7 @@ fn card_fault(
             }),
         ),
         WolState::Missing => {
-            let cards = list_cards(doctor, name, &report.nics);
+            let cards = list_nics(doctor, name, &report.nics);
             (
                 format!("no physical NIC of {name} has the MAC address of its policy"),
                 format!(
@@ -317,12 +319,11 @@ fn card_fault(
 }
 
 /// The network cards behind the addresses of a host, each as `MAC (name)`.
-fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
-    let evidence =
-        doctor.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
-    let addresses = evidence.map_or(&[][..], |evidence| &evidence.addresses);
-    let mut descriptions: Vec<String> = addresses
-        .iter()
+fn list_nics(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
+    let evidence = doctor.report(name).and_then(|report| report.evidence.as_ref().ok());
+    let mut descriptions: Vec<String> = evidence
+        .into_iter()
+        .flat_map(|evidence| &evidence.addresses)
         .flat_map(|address| nics_behind(nics, address))
         .filter_map(with_mac)
         .collect();
@@ -331,9 +332,46 @@ fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> Stri
     if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }
 }
 
-/// Whether `spot` has seen the host wake with its present settings. `proven: true` does not count.
+/// Whether `spot` has seen the host wake, and its present settings are proven. `proven: true`
+/// alone does not count: it sets `proof`, but not `proven_at`.
 pub(super) fn has_woken(host: &Host, record: &HostRecord) -> bool {
     record.proven_at.is_some() && record.proof == Some(host.wake_fingerprint())
+}
+
+/// What the policy and the journal say about waking a host with its present settings.
+enum WakeProof<'a> {
+    /// The policy has `proven: true`, and no failed wake or new address has invalidated that.
+    Declared,
+    /// The journal has a proof. Unlike in [`has_woken`], it may be an earlier `proven: true`.
+    Recorded,
+    SettingsChanged,
+    CameUpLate,
+    Revoked {
+        why: &'a str,
+    },
+    Untested,
+}
+
+impl<'a> WakeProof<'a> {
+    fn of(host: &Host, record: Option<&'a HostRecord>) -> WakeProof<'a> {
+        if let Some(proven_fingerprint) = record.and_then(|record| record.proof.as_ref()) {
+            if *proven_fingerprint != host.wake_fingerprint() {
+                return WakeProof::SettingsChanged;
+            }
+            return if host.wake.proven { WakeProof::Declared } else { WakeProof::Recorded };
+        }
+
+        if let Some(record) = record
+            && let Some(why) = &record.unproven_because
+        {
+            if record.came_up_late_in_wake() {
+                return WakeProof::CameUpLate;
+            }
+            return WakeProof::Revoked { why };
+        }
+
+        if host.wake.proven { WakeProof::Declared } else { WakeProof::Untested }
+    }
 }
 
 /// Reports whether the host has passed a test wake with its present wake settings.
@@ -355,38 +393,25 @@ fn check_test_wake(
     let mut results =
         findings.start("wake_proven", format!("the entries about {name} in spot's history"));
 
-    let tested_settings = record.and_then(|record| record.proof.as_ref());
-    // A failed wake or a new address invalidates `proven: true`.
-    let revoked = record.is_some_and(|record| record.unproven_because.is_some());
-    let is_declared_proven = host.wake.proven
-        && match tested_settings {
-            Some(fingerprint) => *fingerprint == host.wake_fingerprint(),
-            None => !revoked,
-        };
-
     let test = format!("spot test-wake {name}");
     let enable_and_test = how_to_enable_and_test(name, interface, &test);
-    match (tested_settings, record) {
-        // The journal does not say whether its record comes from a test wake or from `proven: true`
-        // in the policy, so only the latter is claimed.
-        (_, _) if is_declared_proven => results.good(format!(
+    match WakeProof::of(host, record) {
+        WakeProof::Declared => results.good(format!(
             "{name} can be woken, according to its policy (`wake: {{ proven: true }}`)"
         )),
-        (Some(fingerprint), _) if *fingerprint == host.wake_fingerprint() => {
-            results.good(format!("spot has woken {name} by Wake-on-LAN before"))
-        }
-        (Some(_), _) => results.warning(
+        WakeProof::Recorded => results.good(format!("spot has woken {name} by Wake-on-LAN before")),
+        WakeProof::SettingsChanged => results.warning(
             format!("{name} has woken by packet, but `mac:` or `wake:` has changed since"),
             test,
         ),
-        (None, Some(record)) if revoked && record.came_up_late_in_wake() => results.warning(
+        WakeProof::CameUpLate => results.warning(
             format!("{name} came up late, so spot cannot tell whether its packet woke it"),
             enable_and_test,
         ),
-        (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
+        WakeProof::Revoked { why } => {
             results.warning(format!("{name} may no longer wake by packet: {why}"), enable_and_test);
         }
-        (None, _) => results.warning(
+        WakeProof::Untested => results.warning(
             format!("{name} has not passed a test wake, so spot does not power it off by itself"),
             if is_card_known { test } else { enable_and_test },
         ),

@@ -195,7 +195,9 @@ impl DiscoveredCluster {
                 .ok()
                 .filter(|shown| Some(shown.fingerprint) == node.fingerprint)
                 .and_then(|shown| shown.public_name(&node.node));
-            names.extend(name.map(|name| (node.node.clone(), name)));
+            if let Some(name) = name {
+                names.insert(node.node.clone(), name);
+            }
         }
         names
     }

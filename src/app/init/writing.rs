@@ -15,7 +15,7 @@ use crate::files::{FIRST_POLICY, STARTER_MARK, back_up, create_folder, write_fil
 use crate::terminal::hints::instance;
 
 /// The folder that the package and systemd's unit use.
-const USUAL_FOLDER: &str = "/etc/spot";
+const DEFAULT_DIRECTORY: &str = "/etc/spot";
 pub const CREDENTIAL: &str = "pve-token";
 /// The same name as in PVE.
 const AUTHORITY: &str = "pve-root-ca.pem";
@@ -105,7 +105,7 @@ impl InitPaths {
         // The name of the folders that systemd makes for the unit of this file.
         let name = match instance(config) {
             Some(name) => Some(format!("spot-{name}")),
-            None => (folder == Path::new(USUAL_FOLDER)).then(|| "spot".to_owned()),
+            None => (folder == Path::new(DEFAULT_DIRECTORY)).then(|| "spot".to_owned()),
         };
         let usual_state = name.as_ref().map_or("state".into(), |name| format!("/var/lib/{name}"));
         let usual_socket = name.map_or("spot.sock".into(), |name| format!("/run/{name}/spot.sock"));

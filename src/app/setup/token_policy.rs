@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 /// How long a token is valid if it needs an expiry date, and the policy allows this much.
-const USUAL_LIFETIME: Duration = Duration::from_hours(365 * 24);
+const DEFAULT_LIFETIME: Duration = Duration::from_hours(365 * 24);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct TokenPolicy {
@@ -46,6 +46,6 @@ impl TokenPolicy {
 
     /// The expiry date of a token that is created or extended `now`.
     pub(super) fn next_expiry(&self, now: Timestamp) -> Timestamp {
-        now + self.max_lifetime.map_or(USUAL_LIFETIME, |most| most.min(USUAL_LIFETIME))
+        now + self.max_lifetime.map_or(DEFAULT_LIFETIME, |most| most.min(DEFAULT_LIFETIME))
     }
 }

@@ -336,8 +336,9 @@ pub(super) fn why_briefly(
     }
 
     let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
-    let next_try = next_try(host.holds.iter().filter(is_problem));
-    parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
+    if let Some(at) = next_try(host.holds.iter().filter(is_problem)) {
+        parts.push(format!("next try at {}", console.when(at)));
+    }
     if let Some(at) = host.skips_window_at {
         parts.push(format!("it skips its window at {}", console.when(at)));
     }

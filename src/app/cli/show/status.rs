@@ -321,8 +321,8 @@ fn commands(console: &Console, commands: &[CommandView], detail: Detail) -> Stri
     let mut out = String::new();
     for command in commands.iter().filter(is_shown) {
         let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", escaped(by)));
-        let asked = format!("{} ({by}{})", escaped(&command.sentence), console.when(command.since));
-        out += &console.paragraph("  ", "    ", &console.localised(&asked));
+        let line = format!("{} ({by}{})", escaped(&command.sentence), console.when(command.since));
+        out += &console.paragraph("  ", "    ", &console.localised(&line));
         out += &remedy_line(console, &command.remedy);
     }
     section(console, "COMMANDS", &out)

@@ -38,7 +38,7 @@ impl ConfigReader<'_> {
             if name.is_empty() || !name.bytes().all(is_allowed) {
                 let why =
                     format!("`{name}` is not a valid door name: use letters, digits, `-` and `_`");
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
                 continue;
             }
 
@@ -46,12 +46,12 @@ impl ConfigReader<'_> {
             if let Some((other, _)) = doors.iter().find(|(_, other)| share_port(other, &door)) {
                 let why =
                     format!("doors `{other}` and `{name}` listen at the same port: change one");
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
             if page_address.zip(listen_address(&door)).is_some_and(overlap) {
                 let why =
                     format!("door `{name}` and the web UI listen at the same port: change one");
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
 
             if let (DoorTarget::Host(host), Some(_)) = (&door.door.behind, &door.door.own_address)
@@ -61,7 +61,7 @@ impl ConfigReader<'_> {
                     "door `{name}` cannot listen at the address of {host}, because the cluster \
                      talks to its hosts all the time: name a `guest`, or use `listen` and `to`"
                 );
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
             if let Some((other, _)) =
                 doors.iter().find(|(_, other)| share_address(&other.door, &door.door))
@@ -70,7 +70,7 @@ impl ConfigReader<'_> {
                     "doors `{other}` and `{name}` listen at the same address: write all its \
                      `ports` into one door"
                 );
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
 
             doors.insert(name.to_owned(), door);
@@ -79,7 +79,7 @@ impl ConfigReader<'_> {
         if !has_page && doors.values().any(|door| door.route_token().is_some()) {
             let why = "a door with a `token` is reached through the web UI, but there is no \
                        `page`: add `page: { listen: \"127.0.0.1:8010\" }`";
-            self.fault::<()>(at, why);
+            self.report(at, why);
         }
         doors
     }

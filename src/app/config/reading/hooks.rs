@@ -9,7 +9,7 @@ use spot_yaml::reader::Located;
 use super::ConfigReader;
 use crate::config::keys;
 
-const USUAL_LIMIT: Duration = Duration::from_mins(2);
+const DEFAULT_TIMEOUT: Duration = Duration::from_mins(2);
 /// The host is on and unused meanwhile, and may be on battery.
 const LONGEST_LIMIT: Duration = Duration::from_mins(30);
 
@@ -25,7 +25,7 @@ impl ConfigReader<'_> {
     fn host_hook(&mut self, name: &str, at: &Located<'_>) -> Option<HostHook> {
         let what = format!("hook `{name}`");
         let entries = self.entries(at, &keys::HOOK)?;
-        let limit = entries.get("within").map_or(Some(USUAL_LIMIT), |at| {
+        let limit = entries.get("within").map_or(Some(DEFAULT_TIMEOUT), |at| {
             let most = LONGEST_LIMIT.as_secs() / 60;
             match self.duration(at)? {
                 limit if limit <= LONGEST_LIMIT => Some(limit),

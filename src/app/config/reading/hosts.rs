@@ -16,6 +16,14 @@ pub(super) enum ClusterCa {
     Certificate(Vec<u8>),
 }
 
+/// What the key `pins` of a host gives.
+enum HostPins {
+    NotGiven,
+    /// Its error has been reported.
+    Faulty,
+    Given(Vec<Fingerprint>),
+}
+
 /// One entry of `hosts`.
 pub(super) struct HostEntry {
     pub name: HostName,
@@ -74,10 +82,10 @@ impl ConfigReader<'_> {
             for earlier in &hosts {
                 let other = &earlier.name;
                 if earlier.api.url == host.api.url {
-                    self.fault::<()>(at, format!("{name} and {other} have the same URL"));
+                    self.report(at, format!("{name} and {other} have the same URL"));
                 }
                 if earlier.node_name() == host.node_name() {
-                    self.fault::<()>(at, format!("{name} and {other} are the same node of PVE"));
+                    self.report(at, format!("{name} and {other} are the same node of PVE"));
                 }
             }
             hosts.push(host);
@@ -89,7 +97,7 @@ impl ConfigReader<'_> {
     fn host(&mut self, name: &str, at: &Located<'_>, ca: &ClusterCa) -> Option<HostEntry> {
         if !plain_name(name) {
             let why = format!("`{name}` is not a valid host name: use letters, digits and `-`");
-            self.fault::<()>(at, why);
+            self.report(at, why);
         }
 
         let entries = self.entries(at, &keys::HOST)?;
@@ -99,7 +107,10 @@ impl ConfigReader<'_> {
                 self.fault(at, format!("host `{name}` has no `url`: write https://ADDRESS:8006"))
             }
         };
-        let pins = entries.get("pins").map(|at| self.pins(at, name));
+        let pins = match entries.get("pins") {
+            Some(at) => self.pins(at, name).map_or(HostPins::Faulty, HostPins::Given),
+            None => HostPins::NotGiven,
+        };
         let node = match entries.get("node") {
             Some(at) => {
                 let node = self.text(at)?;
@@ -111,16 +122,20 @@ impl ConfigReader<'_> {
             None => None,
         };
 
-        let trust = if let Some(at) = entries.get("certificate_name") {
-            let name = self.value(at, "write a name such as pve1.example.org", dns_name);
-            Trust::Public { name: name?, pins: pins.unwrap_or(Some(Vec::new()))? }
-        } else if let Some(pins) = pins {
-            match ca {
-                ClusterCa::Certificate(pem) => Trust::Either(pins?, pem.clone()),
-                ClusterCa::NotGiven | ClusterCa::Faulty => Trust::Pins(pins?),
-            }
-        } else {
-            self.trust_without_pins(name, at, ca)?
+        let certificate_name = match entries.get("certificate_name") {
+            Some(at) => Some(self.value(at, "write a name such as pve1.example.org", dns_name)?),
+            None => None,
+        };
+
+        let trust = match (certificate_name, pins) {
+            (_, HostPins::Faulty) => return None,
+            (Some(domain), HostPins::Given(pins)) => Trust::Public { name: domain, pins },
+            (Some(domain), HostPins::NotGiven) => Trust::Public { name: domain, pins: Vec::new() },
+            (None, HostPins::Given(pins)) => match ca {
+                ClusterCa::Certificate(pem) => Trust::Either(pins, pem.clone()),
+                ClusterCa::NotGiven | ClusterCa::Faulty => Trust::Pins(pins),
+            },
+            (None, HostPins::NotGiven) => self.trust_without_pins(name, at, ca)?,
         };
 
         Some(HostEntry { name: HostName::new(name), api: ApiAddress { url: url?, trust }, node })

@@ -56,11 +56,11 @@ impl ConfigReader<'_> {
                     "machine `{name}` has the name or address of {host}, a host of the cluster; \
                      remove it here, and give {host} `serves:` in its policy"
                 );
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
 
             if config.machines.len() == MACHINES_AT_MOST {
-                self.fault::<()>(&at, format!("there are more than {MACHINES_AT_MOST} machines"));
+                self.report(&at, format!("there are more than {MACHINES_AT_MOST} machines"));
             }
             config.machines.insert(name.into(), machine);
         }
@@ -70,17 +70,14 @@ impl ConfigReader<'_> {
         let ways = self.named_entries(root.get("ways"), "a wake method");
         for (name, at) in &ways {
             if *name == PACKET || config.machines.contains_key(&HostName::from(*name)) {
-                self.fault::<()>(
-                    at,
-                    format!("`{name}` is taken; give this wake method another name"),
-                );
+                self.report(at, format!("`{name}` is taken; give this wake method another name"));
             } else if let Some(way) = self.way(name, at, config) {
                 if let Some(other) = way_with_same_outlet(&way, config) {
                     let why = format!(
                         "wake methods `{other}` and `{name}` switch the same outlet; correct the address \
                          or the `outlet` of one of them"
                     );
-                    self.fault::<()>(at, why);
+                    self.report(at, why);
                 }
                 config.ways.insert((*name).to_owned(), way);
             }
@@ -92,7 +89,7 @@ impl ConfigReader<'_> {
             let Some(bmc) = &switch.bmc else { continue };
             let named = ways.iter().any(|(name, _)| name == bmc);
             if !named || matches!(config.ways.get(bmc), Some(PowerDevice::Urls(_))) {
-                self.fault::<()>(
+                self.report(
                     at,
                     format!("`bmc` of wake method `{name}` must name a wake method with `redfish` or `ipmi`"),
                 );
@@ -113,7 +110,7 @@ impl ConfigReader<'_> {
             if !is_valid {
                 let why =
                     format!("`{name}` is not a valid name for {what}: use letters, digits and `-`");
-                self.fault::<()>(at, why);
+                self.report(at, why);
             }
             is_valid
         });

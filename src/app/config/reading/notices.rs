@@ -37,7 +37,7 @@ impl ConfigReader<'_> {
         if items.len() > CHANNELS_AT_MOST {
             let why =
                 format!("`notices` has {} channels; the limit is {CHANNELS_AT_MOST}", items.len());
-            self.fault::<()>(at, why);
+            self.report(at, why);
             return Vec::new();
         }
         items.iter().flat_map(|item| self.channels(item).unwrap_or_default()).collect()

@@ -29,13 +29,13 @@ impl ConfigReader<'_> {
             (Some(folder), None) => {
                 for (key, at) in entries.iter().filter(|(key, _)| **key != "folder") {
                     let why = format!("`policies.{key}` is for a `git` repository, not a `folder`");
-                    self.fault::<()>(at, why);
+                    self.report(at, why);
                 }
                 Some((PolicyOrigin::Folder(self.policy_directory(folder)?), None))
             }
             (None, Some(git)) => {
                 let hook = match entries.get("hook") {
-                    Some(at) => Some(self.hook(at)?),
+                    Some(at) => Some(self.webhook_secret(at)?),
                     None => None,
                 };
                 let branch = self.branch(&entries, git, at)?;
@@ -170,7 +170,7 @@ impl ConfigReader<'_> {
         }
     }
 
-    fn hook(&mut self, at: &Located<'_>) -> Option<Secret> {
+    fn webhook_secret(&mut self, at: &Located<'_>) -> Option<Secret> {
         let (secret, _) = self.secret_at(at)?;
         if secret.reveal().len() < SHORTEST_HOOK_SECRET {
             return self.fault(

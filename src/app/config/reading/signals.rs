@@ -28,7 +28,7 @@ impl ConfigReader<'_> {
                 let why = format!(
                     "`{name}` is not a valid signal name: use letters, digits, `-` and `_`"
                 );
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
                 continue;
             }
             signals.extend(self.signal(name, &at).map(|source| (name.to_owned(), source)));
@@ -68,7 +68,7 @@ impl ConfigReader<'_> {
     fn refuse_others(&mut self, entries: &MappingEntries<'_>, kind: &str, what: &str) {
         for key in keys::SIGNAL.excluded_by(kind) {
             if let Some(at) = entries.get(key) {
-                self.fault::<()>(at, format!("`{key}` of {what} cannot be used with `{kind}`"));
+                self.report(at, format!("`{key}` of {what} cannot be used with `{kind}`"));
             }
         }
     }

@@ -28,7 +28,7 @@ impl ConfigReader<'_> {
                     "the API tokens `{other}` and `{name}` have the same secret, so spot cannot \
                      tell them apart; give each its own"
                 );
-                self.fault::<()>(&at, why);
+                self.report(&at, why);
             }
             tokens.insert(name.to_owned(), token);
         }

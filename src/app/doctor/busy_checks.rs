@@ -1,21 +1,20 @@
 //! The present results of the owner's own checks for each host that may be powered off. A check
 //! without a clear result keeps its host on forever, and one with a wrong result lets it be powered
-//! off while in use. A running service tries them itself, because it has another user than this
-//! command, and a sandbox.
+//! off while in use. A running service tries them itself, because it runs sandboxed and as a
+//! different user.
 
 use spot_io::checks::{self, BusyCheck, CheckMethod};
 use spot_io::machines::{ProbeResult, RealLink, probe_machine};
 use spot_model::HostName;
 use spot_remote::control::{Admin, ControlError};
 
-use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
-use crate::check::Diagnosis;
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::terminal::hints;
 
-pub(super) async fn own_checks(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+pub(super) async fn busy_checks(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     let machines = doctor.seen.machines.keys().filter(|name| doctor.may_sleep(name));
     for name in doctor.hosts_that_may_sleep().into_iter().chain(machines) {
-        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
+        let Some(host) = doctor.host_policy(name) else { continue };
         for check_name in &host.busy_while {
             let mut results = findings.start(
                 "busy_while",
@@ -36,25 +35,11 @@ pub(super) async fn own_checks(doctor: &DoctorContext<'_>, findings: &mut Doctor
             };
 
             if !doctor.awake.contains_key(name) && !is_running_machine(doctor, name).await {
-                results.add(FindingState::Unknown, not_run(doctor, name, check_name));
+                let consequence = format!("`{check_name}` was not run for it");
+                results.add(FindingState::Unknown, doctor.unreachable(name, &consequence));
                 continue;
             }
             try_check(doctor, name, check_name, check, &mut results).await;
-        }
-    }
-}
-
-/// Why a check was not run for the host `name`, which does not answer.
-fn not_run(doctor: &DoctorContext<'_>, name: &HostName, check_name: &str) -> Diagnosis {
-    if doctor.is_off(name) {
-        Diagnosis {
-            sentence: format!("{name} is off, so `{check_name}` was not run for it"),
-            remedy: "try again while it is on".to_owned(),
-        }
-    } else {
-        Diagnosis {
-            sentence: format!("{name} could not be asked, so `{check_name}` was not run for it"),
-            remedy: FIX_EARLIER_PROBLEM.to_owned(),
         }
     }
 }
@@ -67,7 +52,7 @@ async fn try_check(
     check: &BusyCheck,
     results: &mut CheckRecorder<'_>,
 ) {
-    if let Some(program) = gains_privileges(check)
+    if let Some(program) = privilege_wrapper(check)
         && hints::uses_systemd()
     {
         results.warning(
@@ -114,7 +99,7 @@ async fn try_check(
 
 /// The program of a check, if it is one like sudo. The service's sandbox forbids these, and their
 /// exit code 1 then reads as "not in use".
-fn gains_privileges(check: &BusyCheck) -> Option<&str> {
+fn privilege_wrapper(check: &BusyCheck) -> Option<&str> {
     let CheckMethod::Run(words) = &check.method else { return None };
     let program = words.first()?.rsplit('/').next()?;
     ["sudo", "su", "doas"].contains(&program).then_some(program)
