@@ -173,7 +173,9 @@ impl Ledger {
             Entry::GuestMoved { guest, from, to, .. } => self.moved_by_spot(at, *guest, from, to),
             Entry::GuestMovedAway { guest, to, .. } => self.moved_by_others(at, *guest, to),
             Entry::GuestHarmed { guest, to, harm } => self.guest_harmed(*guest, to, harm),
-            Entry::GuestHarmDropped { guest, to } => drop(self.guest_mut(*guest).harms.remove(to)),
+            Entry::GuestHarmDropped { guest, to } => {
+                self.guest_mut(*guest).harms.remove(to);
+            }
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&AttemptKind::Arrival);
             }
@@ -245,7 +247,9 @@ impl Ledger {
             Entry::BackupJudged { job, result } => {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
-            Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
+            Entry::BackupOver { upid, .. } => {
+                self.backups.running.remove(upid);
+            }
 
             // Operations and blocks.
             Entry::Begun { id, purpose, .. } => self.begin_operation(at, *id, purpose),
@@ -331,8 +335,12 @@ impl Ledger {
             Effect::Failed(guest, tried, because, to) => {
                 self.guest_mut(guest).failed(at, tried, because, to);
             }
-            Effect::Succeeded(guest, tried) => drop(self.guest_mut(guest).failures.remove(&tried)),
-            Effect::MovedUnharmed(guest, to) => drop(self.guest_mut(guest).harms.remove(&to)),
+            Effect::Succeeded(guest, tried) => {
+                self.guest_mut(guest).failures.remove(&tried);
+            }
+            Effect::MovedUnharmed(guest, to) => {
+                self.guest_mut(guest).harms.remove(&to);
+            }
             Effect::Begun(job, due) => self.backups.mark_begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
         }

@@ -44,6 +44,7 @@ impl Evictions {
     #[expect(clippy::wildcard_enum_match_arm, reason = "no other entry ends an eviction")]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
+            // Somebody else moved or started the guest, perhaps on the host that it had left.
             Entry::GuestMovedAway { guest, to: host, .. }
             | Entry::GuestRunning { guest, host: Some(host), by_others: true, .. } => {
                 if let Some(last) = self.0.get_mut(guest)
@@ -56,10 +57,13 @@ impl Evictions {
                     last.times_undone += 1;
                 }
             }
+            // The count limits the retries of one drain. It ends with the sleep or a new request.
             Entry::HostLeft { host, .. } | Entry::DrainRequested { host, .. } => {
                 self.0.retain(|_, eviction| eviction.host != *host);
             }
-            Entry::GuestGone { guest } => drop(self.0.remove(guest)),
+            Entry::GuestGone { guest } => {
+                self.0.remove(guest);
+            }
             _others => {}
         }
     }

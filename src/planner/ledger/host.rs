@@ -129,6 +129,7 @@ pub struct HostRecord {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub drains: Vec<DrainCommand>,
     /// Set once the manual shutdown that is recorded in `off` no longer keeps the host off.
+    /// It must always be serialized: `legacy::read` recognizes older snapshots by its absence.
     pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
     #[serde(rename = "mark")]

@@ -1,6 +1,6 @@
-//! Converts journals of schema 1.
+//! Reads the snapshots of all schemas, and converts journals of schema 1.
 //!
-//! A snapshot is converted once, and each later entry is translated before it is applied.
+//! Their snapshot is converted once, and each later entry is translated before it is applied.
 //! Everything with an unchanged meaning is read as it is.
 //!
 //! These journals do not say how a guest stopped unless `spot` had stopped it. Such a guest stays
@@ -34,8 +34,10 @@ struct OldSnapshot {
     leases: BTreeMap<HostName, OldLease>,
     emptying: BTreeMap<HostName, String>,
     frozen: BTreeMap<HostName, String>,
-    held: Vec<(BlockKey, String)>,
-    standing: Vec<(BlockKey, OldBlockTimes)>,
+    #[serde(rename = "held")]
+    blocked: Vec<(BlockKey, String)>,
+    #[serde(rename = "standing")]
+    block_times: Vec<(BlockKey, OldBlockTimes)>,
     noted_at: Option<Timestamp>,
 }
 
@@ -49,9 +51,10 @@ struct OldHost {
     failed_wakes: u32,
     last_failed_wake: Option<Timestamp>,
     last_failed_stop: Option<Timestamp>,
-    deadly: Option<Timestamp>,
-    #[serde(default)]
-    deaths: u32,
+    #[serde(rename = "deadly")]
+    last_failed_arrival: Option<Timestamp>,
+    #[serde(default, rename = "deaths")]
+    failed_arrivals: u32,
 }
 
 #[derive(Deserialize)]
@@ -70,7 +73,8 @@ struct OldGuest {
     memory_bytes: Option<u64>,
     parked: Option<OldStop>,
     asked: Option<OldRequest>,
-    back: Option<OldStart>,
+    #[serde(rename = "back")]
+    running: Option<OldStart>,
     placed: Option<super::learned::LastMigration>,
     home: Option<HostName>,
     started_again: Option<(HostName, Timestamp)>,
@@ -112,11 +116,13 @@ struct OldBlockTimes {
 
 /// Reads a snapshot of schema 2 or later.
 ///
-/// Up to schema 5 a manual shutdown was also kept as a pause, and had ended when there was none.
-/// The first versions, which kept `power_off_asked` with each host, did not store that pause.
+/// Up to schema 5 a manual shutdown was also kept as a pause, and a missing pause meant that the
+/// shutdown had ended. The first versions, which kept `power_off_asked` with each host, did not
+/// store that pause.
 pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
 
+    // Later schemas write `shutdown_ended` for every host, even when it is false.
     let keeps_shutdowns_as_pauses =
         !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":");
     if keeps_shutdowns_as_pauses {
@@ -166,8 +172,8 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     // Writing the commands has overwritten this time.
     ledger.noted_at = old.noted_at;
 
-    let block_times: BTreeMap<BlockKey, OldBlockTimes> = old.standing.into_iter().collect();
-    for (key, sentence) in old.held {
+    let block_times: BTreeMap<BlockKey, OldBlockTimes> = old.block_times.into_iter().collect();
+    for (key, sentence) in old.blocked {
         let times = block_times.get(&key);
         let since = times.map_or(noted_at, |times| times.since);
         let reported_at = times.map_or(noted_at, |times| times.told);
@@ -184,13 +190,14 @@ impl OldHost {
         if !record.member
             && let Some((at, by)) = self.left
         {
+            // `in_order` marks a manual shutdown during which the cluster lost its quorum.
             record.off = Some(OffRecord { at, by, gone: None, in_order: self.shut_without_quorum });
         }
 
         let failures = [
             (AttemptKind::Wake, self.failed_wakes, self.last_failed_wake),
             (AttemptKind::PowerOff, 1, self.last_failed_stop),
-            (AttemptKind::Arrival, self.deaths, self.deadly),
+            (AttemptKind::Arrival, self.failed_arrivals, self.last_failed_arrival),
         ];
         for (tried, times, at) in failures {
             if times > 0
@@ -229,7 +236,7 @@ impl OldGuest {
             record.failures.insert(AttemptKind::Guest, failure);
         }
 
-        record.last = match (self.parked, self.back) {
+        record.last = match (self.parked, self.running) {
             (Some(OldStop { kind, host, how, at, beside }), _) => {
                 record.kind = Some(kind);
                 Some(LastGuestEvent { at, host, what: GuestState::Stopped { how, beside } })
@@ -240,14 +247,14 @@ impl OldGuest {
             (None, None) => None,
         };
 
-        let asked = self.asked.map(|OldRequest { host, until, by, at }| {
+        let requested = self.asked.map(|OldRequest { host, until, by, at }| {
             (at, guest_lease(&host, vmid, &by, Some(until), LeaseOrigin::Requested))
         });
         let started = self.started_again.map(|(host, at)| {
             let until = Some(at + MANUAL_START_LEASE);
             (at, guest_lease(&host, vmid, BY_HAND, until, LeaseOrigin::Start))
         });
-        asked.into_iter().chain(started).collect()
+        requested.into_iter().chain(started).collect()
     }
 }
 

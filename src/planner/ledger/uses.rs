@@ -65,8 +65,12 @@ impl Uses {
                 }
                 self.postponed.insert(host.clone(), *postponement);
             }
-            Entry::PostponementEnded { host, .. } => drop(self.postponed.remove(host)),
-            Entry::ScheduleResumed { host, .. } => drop(self.resumed.insert(host.clone(), at)),
+            Entry::PostponementEnded { host, .. } => {
+                self.postponed.remove(host);
+            }
+            Entry::ScheduleResumed { host, .. } => {
+                self.resumed.insert(host.clone(), at);
+            }
             Entry::HostLeft { host, .. } => {
                 self.hosts.remove(host);
                 self.postponed.remove(host);

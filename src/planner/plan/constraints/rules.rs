@@ -17,7 +17,7 @@ pub fn fallback_hosts<'a>(
     guest: Guest<'a>,
 ) -> impl Iterator<Item = (&'a HostName, u32)> + use<'a> {
     let policy = ctx.policy;
-    let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
+    let preferred = guest.rule.map(|rule| rule.prefer.as_slice()).unwrap_or_default();
     let tiers: &'static [Tier] =
         if may_go_anywhere(ctx, guest) { &[Tier::Low, Tier::Medium, Tier::High] } else { &[] };
     let others = tiers.iter().copied().flat_map(move |tier| {

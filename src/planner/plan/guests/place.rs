@@ -495,8 +495,8 @@ fn migration_request(
     }
 
     // A guest that a person asked for does not wait for its backup.
-    let asked = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
-    if !asked {
+    let was_requested = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
+    if !was_requested {
         move_misses_no_backup(ctx, vmid, &guest)?;
     }
     if guest.lock.is_some() || checked_before >= CHECKED_FOR_EACH_TARGET {

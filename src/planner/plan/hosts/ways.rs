@@ -103,7 +103,7 @@ fn is_button(ctx: &PlanContext<'_>, way: &str) -> bool {
 /// The next step of a wake by the ways that the policy names.
 pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
     let wake = ctx.ledger.waking(host);
-    let attempts = wake.map_or(&[][..], |wake| &wake.ways);
+    let attempts = wake.map(|wake| wake.ways.as_slice()).unwrap_or_default();
     let ways = ways_in_order(ctx, host);
     let mut showing_off = ways.clone();
     showing_off.retain(|way| can_see_off(ctx, way) && shows_off(ctx, way));

@@ -160,7 +160,7 @@ pub fn undeclared_storages(
             continue;
         }
 
-        let further = addresses.get(host).map_or(&[][..], Vec::as_slice);
+        let further = addresses.get(host).map(Vec::as_slice).unwrap_or_default();
         for (storage, config) in configured_at(seen, host, further) {
             let has_other_users = !config.disabled
                 && config.hosts.as_ref().is_none_or(|users| users.iter().any(|user| user != host));

@@ -157,7 +157,7 @@ fn targets<'a>(
     guest: Guest<'a>,
     host_sleeps: bool,
 ) -> impl Iterator<Item = &'a HostName> {
-    let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
+    let preferred = guest.rule.map(|rule| rule.prefer.as_slice()).unwrap_or_default();
     let better = preferred.iter().take_while(|host| **host != guest.host).count();
     let count = if host_sleeps { usize::MAX } else { better };
     fallback_hosts(ctx, guest).take(count).map(|(host, _)| host)
