@@ -30,7 +30,7 @@ pub struct Habit {
     #[serde(rename = "for")]
     pub lasting: Span,
     /// The share of its processors that the guest uses meanwhile.
-    #[serde(default = "usual_cpu")]
+    #[serde(default = "default_cpu")]
     pub cpu: Share,
     #[serde(default)]
     pub network: Option<Rate>,
@@ -40,7 +40,8 @@ pub struct Habit {
     /// How likely the use is on each of its days.
     #[serde(default = "certain")]
     pub chance: Share,
-    /// The use begins up to this much earlier or later.
+    /// The use begins up to this much earlier or later. Its length varies by as much, but by no
+    /// more than a quarter.
     #[serde(default)]
     pub varies: Option<Span>,
     /// The user sends a wake-up packet to a guest that is off.
@@ -48,7 +49,7 @@ pub struct Habit {
     pub knocks: bool,
 }
 
-fn usual_cpu() -> Share {
+fn default_cpu() -> Share {
     Share(0.4)
 }
 
@@ -75,18 +76,24 @@ impl Habit {
     }
 
     /// The start and the end of the use on this date, if the habit occurs then.
-    fn on(&self, date: Date, zone: &TimeZone, mut random: Rng) -> Option<(Timestamp, Timestamp)> {
+    fn period_on(
+        &self,
+        date: Date,
+        zone: &TimeZone,
+        mut random: Rng,
+    ) -> Option<(Timestamp, Timestamp)> {
         let planned = self.days.0.contains(&date.weekday().to_monday_zero_offset());
         if !planned || random.f64() >= self.chance.0 {
             return None;
         }
 
-        let mut up_to = |most: Duration| {
+        let mut jitter = |most: Duration| {
             SignedDuration::from_secs(((random.f64() * 2.0 - 1.0) * most.as_secs_f64()) as i64)
         };
         let varies = self.varies.map_or(Duration::ZERO, |varies| varies.0);
-        let from = zone.to_timestamp(date.to_datetime(self.from)).ok()? + up_to(varies);
-        Some((from, from + self.lasting.0 + up_to(varies.min(self.lasting.0 / 4))))
+        let from = zone.to_timestamp(date.to_datetime(self.from)).ok()? + jitter(varies);
+        let length_varies = varies.min(self.lasting.0 / 4);
+        Some((from, from + self.lasting.0 + jitter(length_varies)))
     }
 }
 
@@ -116,7 +123,7 @@ pub struct MissedUse {
 
 /// The habits of all guests, and what has become of them.
 #[derive(Clone, Debug)]
-pub(crate) struct Habits {
+pub(crate) struct GuestUsage {
     pub routines: BTreeMap<Vmid, Routine>,
     /// The guests that somebody uses now, or wants to.
     pub in_use: BTreeSet<Vmid>,
@@ -129,9 +136,9 @@ pub(crate) struct Habits {
     seed: u64,
 }
 
-impl Habits {
-    pub fn new(zone: TimeZone, seed: u64, history_since: Timestamp) -> Habits {
-        Habits {
+impl GuestUsage {
+    pub fn new(zone: TimeZone, seed: u64, history_since: Timestamp) -> GuestUsage {
+        GuestUsage {
             routines: BTreeMap::new(),
             in_use: BTreeSet::new(),
             time_in_use: Duration::ZERO,
@@ -142,9 +149,10 @@ impl Habits {
         }
     }
 
-    /// A generator that is always the same for the same guest and numbers.
-    pub fn random(&self, guest: Vmid, numbers: [i64; 2]) -> Rng {
-        let parts = [u64::from(guest.0), numbers[0].cast_unsigned(), numbers[1].cast_unsigned()];
+    /// A generator that depends only on the seed and the arguments. `stream` says what is drawn,
+    /// such as the number of a habit, and `index` for which day or time.
+    pub fn rng_for(&self, guest: Vmid, stream: i64, index: i64) -> Rng {
+        let parts = [u64::from(guest.0), stream.cast_unsigned(), index.cast_unsigned()];
         let mixed = parts.iter().fold(self.seed, |seed, part| Rng::with_seed(seed ^ part).u64(..));
         Rng::with_seed(mixed)
     }
@@ -152,16 +160,20 @@ impl Habits {
     /// The uses of a guest that overlap this period.
     pub fn between(&self, guest: Vmid, from: Timestamp, until: Timestamp) -> Vec<Occurrence<'_>> {
         let date = |at: Timestamp| at.to_zoned(self.zone.clone()).date();
-        let habits = self.routines.get(&guest).map_or(&[][..], |routine| &routine.habits);
+        let Some(routine) = self.routines.get(&guest) else { return Vec::new() };
 
         let mut found = Vec::new();
-        for (habit, number) in habits.iter().zip(0..) {
+        for (habit, number) in routine.habits.iter().zip(0..) {
+            // A use can both begin late and last longer.
             let first = date(from - habit.lasting.0 - 2 * VARIES_AT_MOST);
             let last = date(until + VARIES_AT_MOST);
             for day in first.series(1.day()).take_while(|day| *day <= last) {
-                let ordinal = i64::from(day.year()) * 400 + i64::from(day.day_of_year());
-                let times = habit.on(day, &self.zone, self.random(guest, [number, ordinal]));
-                found.extend(times.map(|(from, until)| Occurrence { from, until, habit }));
+                // Any factor of at least 366 gives each day its own key.
+                let day_key = i64::from(day.year()) * 400 + i64::from(day.day_of_year());
+                let random = self.rng_for(guest, number, day_key);
+                if let Some((start, end)) = habit.period_on(day, &self.zone, random) {
+                    found.push(Occurrence { from: start, until: end, habit });
+                }
             }
         }
 

@@ -530,8 +530,8 @@ impl World {
 
         self.log_event("owner", format!("reboots {name}"));
         self.request_shutdown(name, RequestedBy::Owner);
-        if let Some(asked) = &mut self.host_mut(name).shutdown_request {
-            asked.reboot = true;
+        if let Some(request) = &mut self.host_mut(name).shutdown_request {
+            request.reboot = true;
         }
     }
 
@@ -540,7 +540,7 @@ impl World {
         let now = self.now;
         let host = self.host_mut(name);
         let was_in_cluster = host.phase.in_cluster();
-        let asked = host.shutdown_request.take();
+        let request = host.shutdown_request.take();
         host.boot += 1;
         host.phase = into;
         if was_in_cluster {
@@ -555,7 +555,7 @@ impl World {
             guest.run = GuestRunState::Stopped;
         }
 
-        if was_in_cluster && asked.is_none() {
+        if was_in_cluster && request.is_none() {
             self.ha_will_recover(name, HA_RECOVERY);
             self.ha_will_fence(name, HA_RECOVERY);
         }
@@ -705,11 +705,12 @@ impl World {
     /// The other hosts lost their quorum when `name` left. That breaks a safety rule, unless a
     /// crash or a button came too late for the caller to see.
     fn quorum_was_lost_by(&mut self, name: &HostName) {
-        let Some(asked) = self.hosts[name].shutdown_request.filter(|asked| asked.over_api) else {
+        let Some(request) = self.hosts[name].shutdown_request.filter(|request| request.over_api)
+        else {
             return;
         };
 
-        let crashed = self.last_crash.is_some_and(|at| at + TOO_RECENT_TO_SEE >= asked.at);
+        let crashed = self.last_crash.is_some_and(|at| at + TOO_RECENT_TO_SEE >= request.at);
         // A pressed button becomes visible once the host begins to stop its guests.
         let visible_after = POWEROFF_DELAY + Duration::from_secs(1);
         let pressed = self
@@ -717,7 +718,7 @@ impl World {
             .values()
             .filter(|other| other.name != *name)
             .filter_map(|other| other.shutdown_request)
-            .any(|off| !off.over_api && off.at + visible_after >= asked.at);
+            .any(|off| !off.over_api && off.at + visible_after >= request.at);
 
         if crashed || pressed {
             let what = if crashed { "crash" } else { "button" };

@@ -26,20 +26,20 @@ pub struct Bursts {
 #[serde(deny_unknown_fields)]
 pub struct Spikes {
     pub every: Span,
-    #[serde(rename = "for", default = "usual_length")]
+    #[serde(rename = "for", default = "default_length")]
     pub lasting: Span,
-    #[serde(default = "usual_cpu")]
+    #[serde(default = "default_cpu")]
     pub cpu: Share,
     /// Cycles are counted from midnight UTC, and each spike begins this far into its cycle.
     #[serde(default)]
     pub offset: Option<Span>,
 }
 
-fn usual_length() -> Span {
+fn default_length() -> Span {
     Span(Duration::from_mins(1))
 }
 
-fn usual_cpu() -> Share {
+fn default_cpu() -> Share {
     Share(0.35)
 }
 

@@ -127,7 +127,7 @@ impl Rights {
     }
 
     /// The privileges on `path`.
-    fn on(&self, path: &str) -> BTreeMap<String, bool> {
+    fn privileges_on(&self, path: &str) -> BTreeMap<String, bool> {
         self.entry(path)
             .map(|(names, propagates)| {
                 names.iter().map(|name| (name.clone(), *propagates)).collect()
@@ -203,10 +203,10 @@ impl Token {
     }
 
     /// Privileges on one path, and whether each is inherited.
-    fn on(&self, path: &str) -> BTreeMap<String, bool> {
-        let mut rights = self.rights.on(path);
+    fn privileges_on(&self, path: &str) -> BTreeMap<String, bool> {
+        let mut rights = self.rights.privileges_on(path);
         if let Some(user) = &self.user {
-            let user = user.on(path);
+            let user = user.privileges_on(path);
             rights.retain(|name, _| user.contains_key(name));
         }
         rights
@@ -253,7 +253,7 @@ impl World {
             return BTreeMap::new();
         }
 
-        let mut rights = token.on(path);
+        let mut rights = token.privileges_on(path);
         rights.retain(|name, _| match name.as_str() {
             "VM.Monitor" => major < 9,
             "VM.Replicate" => major >= 9,

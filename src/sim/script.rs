@@ -528,7 +528,7 @@ pub enum Wrong {
     Empty,
     /// The body is truncated.
     Half,
-    /// Strings in place of numbers, and the other way round.
+    /// Numbers become strings, strings become lists, and nulls and booleans become `true`.
     Types,
     /// 500 with this text in the status line and an empty body, as older PVE reports most errors.
     Reason(String),

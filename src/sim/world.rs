@@ -21,7 +21,7 @@ use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
 use super::flapping::{Flapping, GuestAction};
 use super::guests::{Guest, GuestRunState};
-use super::habit::Habits;
+use super::habit::GuestUsage;
 use super::hardware::{ComputedQuorum, CorosyncReport, Hardware, QDeviceConfig};
 use super::jobs::Job;
 use super::machines::{ExternalDevices, MachineStage};
@@ -52,7 +52,7 @@ pub struct World {
     pub(crate) hosts: BTreeMap<HostName, Host>,
     pub(crate) devices: ExternalDevices,
     pub(crate) guests: BTreeMap<Vmid, Guest>,
-    pub(crate) habits: Habits,
+    pub(crate) habits: GuestUsage,
     pub(crate) storages: BTreeMap<String, Storage>,
     pub(crate) tasks: BTreeMap<TaskId, Task>,
     pub(crate) tokens: BTreeMap<String, Token>,
@@ -227,7 +227,7 @@ impl World {
             hosts,
             devices: ExternalDevices::default(),
             guests: BTreeMap::new(),
-            habits: Habits::new(zone, file.seed, file.start - history),
+            habits: GuestUsage::new(zone, file.seed, file.start - history),
             storages: file.storages.iter().map(storage).collect(),
             tasks: BTreeMap::new(),
             tokens: Token::all(&file.tokens),

@@ -30,7 +30,7 @@ pub(super) struct PlayedHooks {
 
 impl PlayedHooks {
     /// Begins the run if it is new. Returns its result once it has ended.
-    pub fn end_of(
+    pub fn result_of(
         &mut self,
         run: &HookRun,
         now: Moment,

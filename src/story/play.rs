@@ -463,12 +463,16 @@ impl ScenarioRun {
                     let reply_to = Some(reply_to);
                     inbox.commands.push(Submission { command: ask, by, confirmed, reply_to });
                 }
-                ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
+                ScenarioEvent::Signal(name, value) => {
+                    self.signals.insert(name, value);
+                }
                 ScenarioEvent::Visit(name) => {
                     let caller = self.doors.get(&name).map(|door| door.caller(SENDER));
                     match caller.filter(|caller| caller.port.is_some()) {
                         Some(at_own_address) => inbox.calls.push((name, at_own_address)),
-                        None => drop(inbox.visits.insert(name)),
+                        None => {
+                            inbox.visits.insert(name);
+                        }
                     }
                 }
                 ScenarioEvent::Call(door, caller) => inbox.calls.push((door, caller)),

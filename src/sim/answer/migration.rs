@@ -85,7 +85,9 @@ fn container_precondition(context: &RequestContext, guest: &Guest) -> Value {
     for (host, node) in other_hosts(context) {
         match blocking(context, guest, &host) {
             None => allowed.push(node),
-            Some(why) => drop(not_allowed.insert(node, why)),
+            Some(why) => {
+                not_allowed.insert(node, why);
+            }
         }
     }
     json!({ "running": running, "allowed-nodes": allowed, "not-allowed-nodes": not_allowed })

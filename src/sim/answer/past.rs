@@ -135,7 +135,7 @@ pub(super) fn of_guest(context: &RequestContext, vmid: Vmid) -> Answer {
             _ if !known => None,
             Some(routine) => {
                 // A guest without `spikes` in its file gets a random one now and then.
-                let drawn = world.habits.random(vmid, [-1, time]).i64(0..SPIKE_EVERY) < frame.step;
+                let drawn = world.habits.rng_for(vmid, -1, time).i64(0..SPIKE_EVERY) < frame.step;
                 let spikes = drawn && guest.rhythm.spikes.is_none();
                 load_by_habits(&frame, time, &uses, routine.on_demand, spikes)
             }

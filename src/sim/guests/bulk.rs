@@ -116,9 +116,9 @@ impl World {
     /// shutdown.
     fn count_lost(&mut self, host: &HostName, guest: Vmid, how: &str) {
         self.log_event(format!("guest {guest}"), format!("{how} {host}"));
-        let asked = self.hosts[host].shutdown_request.filter(|asked| asked.over_api);
-        let unforeseen = asked.is_some_and(|asked| self.guests[&guest].since >= asked.at);
-        match asked {
+        let request = self.hosts[host].shutdown_request.filter(|request| request.over_api);
+        let unforeseen = request.is_some_and(|request| self.guests[&guest].since >= request.at);
+        match request {
             Some(_) if unforeseen => self.tally.bad_luck += 1,
             Some(_) => self.tally.guests_lost += 1,
             None => {}

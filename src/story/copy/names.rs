@@ -5,7 +5,7 @@ const LONGEST_WORD: usize = 32;
 const LONGEST_VERSION: usize = 12;
 
 /// PVE's first bridge. Every simulated host has it, and every simulated guest a card on it.
-const USUAL_BRIDGE: &str = "vmbr0";
+const DEFAULT_BRIDGE: &str = "vmbr0";
 
 /// What a name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,7 +39,7 @@ pub fn further_bridges<'a>(
 ) -> Vec<String> {
     bridges
         .into_iter()
-        .filter(|bridge| *bridge != USUAL_BRIDGE)
+        .filter(|bridge| *bridge != DEFAULT_BRIDGE)
         .map(|bridge| names(NameKind::Bridge, bridge))
         .collect()
 }

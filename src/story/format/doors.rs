@@ -15,25 +15,25 @@ const KEYS: [&str; 8] = ["guest", "host", "idle", "address", "mac", "ports", "ga
 
 impl StoryDraft {
     /// A door as in `spot.yaml`, without a token.
-    pub(super) fn door(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Door> {
+    pub(super) fn door(&self, reader: &mut Reader<'_>, located: &Located<'_>) -> Option<Door> {
         let help = "write `{ guest: 200, idle: 20m }`, or a `host`";
-        let fields = reader.fields(at, &KEYS)?;
+        let fields = reader.fields(located, &KEYS)?;
 
         let behind = match fields.get(reader, "guest") {
-            Some(at) => {
-                let word = reader.word(&at, help)?;
+            Some(located) => {
+                let word = reader.word(&located, help)?;
                 if word.starts_with(char::is_alphabetic) {
                     DoorTarget::GuestNamed(word.to_owned())
                 } else {
-                    DoorTarget::Guest(self.guest(reader, &at, word)?)
+                    DoorTarget::Guest(self.guest(reader, &located, word)?)
                 }
             }
             None => {
-                let at = fields.need(reader, "host", help)?;
-                let host = self.host(reader, &at)?;
+                let located = fields.need(reader, "host", help)?;
+                let host = self.host(reader, &located)?;
                 if fields.has("ports") && !self.machines.contains(host.as_str()) {
                     let message = "a host of the cluster cannot have a door at its own address";
-                    reader.error(&at.place(), message, "name a guest or a machine");
+                    reader.error(&located.place(), message, "name a guest or a machine");
                     return None;
                 }
                 DoorTarget::Host(host)
@@ -43,8 +43,8 @@ impl StoryDraft {
         let idle = fields.need(reader, "idle", help)?;
         let mut door = Door::new(behind, reader.positive_duration(&idle)?);
         door.own_address = reading::own_address(reader, |key| fields.given(key))?;
-        if let Some(at) = fields.get(reader, "ignore") {
-            door.ignored = reading::ignored(reader, &at, true)?;
+        if let Some(located) = fields.get(reader, "ignore") {
+            door.ignored = reading::ignored(reader, &located, true)?;
         }
         Some(door)
     }
@@ -53,14 +53,14 @@ impl StoryDraft {
     pub(super) fn door_event(
         &self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
     ) -> Option<ScenarioEvent> {
-        if !matches!(at.node.value, Value::Map(_)) {
-            return Some(ScenarioEvent::Visit(self.door_name(reader, at)?));
+        if !matches!(located.node.value, Value::Map(_)) {
+            return Some(ScenarioEvent::Visit(self.door_name(reader, located)?));
         }
 
         let help = "write `{ name: films, from: 192.168.1.7 }`";
-        let fields = reader.fields(at, &["name", "from", "port", "mounted"])?;
+        let fields = reader.fields(located, &["name", "from", "port", "mounted"])?;
         let name = fields.need(reader, "name", help)?;
         let name = self.door_name(reader, &name)?;
 
@@ -68,8 +68,9 @@ impl StoryDraft {
         let client: IpAddr =
             parsed(reader, &from, "write an IP address", |text| text.parse().ok())?;
         let mut caller = self.doors[&name].caller(client);
-        if let Some(at) = fields.get(reader, "port") {
-            let ports = parsed(reader, &at, "write a port such as 27015/udp", PortRange::parse)?;
+        if let Some(located) = fields.get(reader, "port") {
+            let ports =
+                parsed(reader, &located, "write a port such as 27015/udp", PortRange::parse)?;
             caller = Caller { client, port: Some(ports.first_port()) };
         }
 
@@ -83,11 +84,11 @@ impl StoryDraft {
         }
     }
 
-    fn door_name(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<String> {
-        let name = reader.word(at, "write the name of a door")?;
+    fn door_name(&self, reader: &mut Reader<'_>, located: &Located<'_>) -> Option<String> {
+        let name = reader.word(located, "write the name of a door")?;
         if !self.doors.contains_key(name) {
             let help = "write it into `settings: { doors: … }`";
-            reader.error(&at.place(), format!("this home has no door `{name}`"), help);
+            reader.error(&located.place(), format!("this home has no door `{name}`"), help);
             return None;
         }
         Some(name.to_owned())

@@ -52,21 +52,21 @@ impl CommandOptions {
         calendar: &StoryCalendar,
     ) -> Option<CommandOptions> {
         let by = match fields.get(reader, "by") {
-            Some(at) => reader.word(&at, "write who asks")?.to_owned(),
+            Some(located) => reader.word(&located, "write who asks")?.to_owned(),
             None => DEFAULT_USER.to_owned(),
         };
         let confirmed = match fields.get(reader, "yes") {
-            Some(at) => reader.yes_or_no(&at)?,
+            Some(located) => reader.yes_or_no(&located)?,
             None => false,
         };
         let for_seconds = match fields.get(reader, "for") {
-            Some(at) => Some(reader.positive_duration(&at)?.as_secs()),
+            Some(located) => Some(reader.positive_duration(&located)?.as_secs()),
             None => None,
         };
 
         let mut instant = |key| match fields.get(reader, key) {
-            Some(at) => {
-                let after = reader.value(&at, times::FORM, |text| calendar.after(text))?;
+            Some(located) => {
+                let after = reader.value(&located, times::FORM, |text| calendar.after(text))?;
                 Some(Some(calendar.begins + after))
             }
             None => Some(None),
@@ -75,7 +75,7 @@ impl CommandOptions {
         let until = instant("until")?;
 
         let because = match fields.get(reader, "because") {
-            Some(at) => Some(reader.word(&at, "write what for")?.to_owned()),
+            Some(located) => Some(reader.word(&located, "write what for")?.to_owned()),
             None => None,
         };
         Some(CommandOptions { by, confirmed, for_seconds, from, until, because })
@@ -86,17 +86,17 @@ impl StoryDraft {
     pub(super) fn event(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         calendar: &StoryCalendar,
         lasts: Duration,
     ) -> Option<()> {
-        let fields = reader.open_fields(at)?;
+        let fields = reader.open_fields(located)?;
         let when = fields.need(reader, "at", times::FORM)?;
         let after = moment(reader, &when, calendar, lasts)?;
 
         let happens: Vec<(&str, Located<'_>)> =
             fields.all().filter(|(key, _)| *key != "at" && !OPTIONS.contains(key)).collect();
-        let [(what, at)] = &happens[..] else {
+        let [(what, located)] = &happens[..] else {
             let help = "write one thing that happens beside `at`, such as `press: host2`";
             let message = format!("{} things happen here", happens.len());
             reader.error(&fields.place(), message, help);
@@ -104,37 +104,37 @@ impl StoryDraft {
         };
 
         if COMMANDS.contains(what) {
-            return self.command(reader, &fields, what, at, after, calendar);
+            return self.command(reader, &fields, what, located, after, calendar);
         }
 
-        for (key, at) in fields.all().filter(|(key, _)| OPTIONS.contains(key)) {
+        for (key, located) in fields.all().filter(|(key, _)| OPTIONS.contains(key)) {
             let help = format!("it stands beside {}", either(COMMANDS));
             reader.error(
-                &at.key_place(),
+                &located.key_place(),
                 format!("this event has no command, so `{key}` has no effect"),
                 help,
             );
         }
 
         match *what {
-            "policy" => self.policy_event(reader, at, after)?,
-            "door" => self.events.push((after, self.door_event(reader, at)?)),
-            "signal" => self.signal(reader, at, after, lasts, calendar)?,
-            "hook_fails" => self.hook_fails(reader, at, after)?,
-            "hook_works" => self.hook_works(reader, at, after)?,
+            "policy" => self.policy_event(reader, located, after)?,
+            "door" => self.events.push((after, self.door_event(reader, located)?)),
+            "signal" => self.signal(reader, located, after, lasts, calendar)?,
+            "hook_fails" => self.hook_fails(reader, located, after)?,
+            "hook_works" => self.hook_works(reader, located, after)?,
             "service_down" => {
-                let lasting = reader.positive_duration(at)?;
+                let lasting = reader.positive_duration(located)?;
                 self.events.push((after, ScenarioEvent::Down { lasting }));
             }
             "spot_loses_power" => {
-                let lasting = reader.positive_duration(at)?;
+                let lasting = reader.positive_duration(located)?;
                 let boots = move |simulation: &Simulation| {
                     simulation.booted.set(Some(simulation.clock.now().monotonic + lasting));
                 };
                 self.events.push((after, ScenarioEvent::Custom(Rc::new(boots))));
                 self.events.push((after, ScenarioEvent::Down { lasting }));
             }
-            _ => self.home_event(reader, what, at, after)?,
+            _ => self.home_event(reader, what, located, after)?,
         }
         Some(())
     }
@@ -143,18 +143,18 @@ impl StoryDraft {
     fn policy_event(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
     ) -> Option<()> {
-        let changes = to_json(at.node);
+        let changes = to_json(located.node);
         let Some(changes) = changes.as_object() else {
             let help = "write the keys that replace those of the policy in force";
-            reader.error(&at.place(), "a policy is a mapping", help);
+            reader.error(&located.place(), "a policy is a mapping", help);
             return None;
         };
 
         self.policy.extend(changes.clone());
-        let update = self.current_policy(reader, at);
+        let update = self.current_policy(reader, located);
         self.events.push((after, ScenarioEvent::Policy(update)));
         Some(())
     }
@@ -164,17 +164,21 @@ impl StoryDraft {
         &self,
         reader: &mut Reader<'_>,
         what: &str,
-        at: &Located<'_>,
+        located: &Located<'_>,
         event: &spot_sim::Event,
     ) -> Option<()> {
         for host in event.hosts() {
             if self.machines.contains(host.as_str()) && !event.takes_machines() {
                 let help = "docs/stories.md names the events of machines";
-                reader.error(&at.place(), format!("`{what}` cannot happen to a machine"), help);
+                reader.error(
+                    &located.place(),
+                    format!("`{what}` cannot happen to a machine"),
+                    help,
+                );
                 return None;
             }
             if !self.hosts.contains(host.as_str()) && !self.machines.contains(host.as_str()) {
-                self.unknown_host(reader, at, host.as_str());
+                self.unknown_host(reader, located, host.as_str());
                 return None;
             }
         }
@@ -186,7 +190,7 @@ impl StoryDraft {
         &mut self,
         reader: &mut Reader<'_>,
         what: &str,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
     ) -> Option<()> {
         let words = spot_sim::events();
@@ -196,27 +200,27 @@ impl StoryDraft {
                 Some(near) => format!("did you mean `{near}`?"),
                 None => format!("write {}", either(&[COMMANDS, words].concat())),
             };
-            reader.error(&at.key_place(), message, help);
+            reader.error(&located.key_place(), message, help);
             return None;
         }
 
-        let value = to_json(at.node);
+        let value = to_json(located.node);
         let mut line = Map::new();
         line.insert(what.to_owned(), value.clone());
         let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
             Ok(event) => event,
             Err(why) => {
                 let help = "docs/stories.md has an example of each event";
-                reader.error(&at.place(), format!("`{what}` does not take this: {why}"), help);
+                reader.error(&located.place(), format!("`{what}` does not take this: {why}"), help);
                 return None;
             }
         };
 
-        self.check_hosts_of(reader, what, at, &event)?;
+        self.check_hosts_of(reader, what, located, &event)?;
         if let spot_sim::Event::Load(load) = &event
             && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
         {
-            reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
+            reader.error(&located.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
             return None;
         }
 
@@ -233,7 +237,7 @@ impl StoryDraft {
             value => value["guest"].as_u64(),
         };
         if let Some(guest) = guest {
-            self.guest(reader, at, &guest.to_string())?;
+            self.guest(reader, located, &guest.to_string())?;
         }
 
         if let spot_sim::Event::Knock(_) = &event {
@@ -249,7 +253,7 @@ impl StoryDraft {
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
         verb: &str,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
         calendar: &StoryCalendar,
     ) -> Option<()> {
@@ -258,7 +262,7 @@ impl StoryDraft {
 
         let mut hosts = Vec::new();
         let mut guest = None;
-        for subject in reader.list_or_one(at, "write a host or a list of hosts")? {
+        for subject in reader.list_or_one(located, "write a host or a list of hosts")? {
             let word = reader.word(&subject, "write a host")?;
             if matches!(verb, "up" | "down") && word.bytes().all(|byte| byte.is_ascii_digit()) {
                 guest = Some(self.guest(reader, &subject, word)?.into());
@@ -275,7 +279,11 @@ impl StoryDraft {
             "down" if guest.is_some() => {
                 if !hosts.is_empty() || from.or(until).is_some() || for_seconds.is_some() {
                     let help = "write one guest alone, such as `down: 130`";
-                    reader.error(&at.place(), "a guest is stopped at once and by itself", help);
+                    reader.error(
+                        &located.place(),
+                        "a guest is stopped at once and by itself",
+                        help,
+                    );
                     return None;
                 }
                 vec![Command::StopGuest { guest: guest? }]

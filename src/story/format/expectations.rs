@@ -37,20 +37,20 @@ impl StoryDraft {
     pub(super) fn expectation(
         &self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         calendar: &StoryCalendar,
         lasts: Duration,
     ) -> Option<Expectation> {
-        let fields = reader.fields(at, KEYS)?;
+        let fields = reader.fields(located, KEYS)?;
         let mut expectation = Expectation::default();
         read_period(reader, &fields, calendar, lasts, &mut expectation)?;
         expectation.states = self.expected_states(reader, &fields)?;
         expectation.told = self.subjects(reader, &fields, "told");
         expectation.of = self.subjects(reader, &fields, "of").into_iter().collect();
 
-        for at in self.listed(reader, &fields, "shown") {
+        for located in self.listed(reader, &fields, "shown") {
             let code =
-                reader.word(&at, "write a code of `spot status --json`, such as guest_stays");
+                reader.word(&located, "write a code of `spot status --json`, such as guest_stays");
             expectation.shown_codes.extend(code.map(str::to_owned));
         }
         if fields.has("shown") && !fields.has("of") {
@@ -58,20 +58,24 @@ impl StoryDraft {
             reader.error(&fields.place(), "`shown` needs `of`", help);
         }
 
-        if let Some(at) = fields.get(reader, "or") {
-            expectation.or_told = reader.one_of(&at, &[("told", true)])?;
+        if let Some(located) = fields.get(reader, "or") {
+            expectation.or_told = reader.one_of(&located, &[("told", true)])?;
         }
-        if let Some(at) = fields.get(reader, "at_most") {
-            expectation.at_most = limits(reader, &at)?;
+        if let Some(located) = fields.get(reader, "at_most") {
+            expectation.at_most = limits(reader, &located)?;
         }
         self.totals(reader, &fields, &mut expectation);
 
-        if let Some(at) = fields.get(reader, "hooks") {
+        if let Some(located) = fields.get(reader, "hooks") {
             if fields.has("at") {
                 let help = "write `from:` and `until:` in place of `at:`";
-                reader.error(&at.key_place(), "`hooks` are judged over a time that lasts", help);
+                reader.error(
+                    &located.key_place(),
+                    "`hooks` are judged over a time that lasts",
+                    help,
+                );
             }
-            expectation.hooks = Some(self.expected_hooks(reader, &at)?);
+            expectation.hooks = Some(self.expected_hooks(reader, &located)?);
         }
 
         if expectation.is_empty() {
@@ -88,19 +92,19 @@ impl StoryDraft {
         fields: &Fields<'_>,
     ) -> Option<Vec<ExpectedState>> {
         let mut states = Vec::new();
-        for at in self.listed(reader, fields, "on") {
-            states.extend(self.host(reader, &at).map(ExpectedState::On));
+        for located in self.listed(reader, fields, "on") {
+            states.extend(self.host(reader, &located).map(ExpectedState::On));
         }
-        for at in self.listed(reader, fields, "off") {
-            states.extend(self.host(reader, &at).map(ExpectedState::Off));
+        for located in self.listed(reader, fields, "off") {
+            states.extend(self.host(reader, &located).map(ExpectedState::Off));
         }
 
         match fields.get(reader, "running") {
             // `running: { 130: host2 }`
-            Some(at) if matches!(at.node.value, yaml::Value::Map(_)) => {
-                for (word, at) in reader.open_fields(&at)?.all() {
-                    let guest = self.guest(reader, &at, word);
-                    let host = self.host(reader, &at);
+            Some(located) if matches!(located.node.value, yaml::Value::Map(_)) => {
+                for (word, located) in reader.open_fields(&located)?.all() {
+                    let guest = self.guest(reader, &located, word);
+                    let host = self.host(reader, &located);
                     if let (Some(guest), Some(host)) = (guest, host) {
                         states.push(ExpectedState::Running(guest, Some(host)));
                     }
@@ -132,7 +136,7 @@ fn read_period(
 ) -> Option<()> {
     let moment_of =
         |reader: &mut Reader<'_>, key: &str, otherwise: Duration| match fields.get(reader, key) {
-            Some(at) => moment(reader, &at, calendar, lasts),
+            Some(located) => moment(reader, &located, calendar, lasts),
             None => Some(otherwise),
         };
 
@@ -161,15 +165,15 @@ fn read_period(
 }
 
 /// Reads `at_most: { moves: 0, notices: 1 }`.
-fn limits(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Vec<(CountedEvent, u64)>> {
+fn limits(reader: &mut Reader<'_>, located: &Located<'_>) -> Option<Vec<(CountedEvent, u64)>> {
     let mut limits = Vec::new();
     let words: Vec<&str> = COUNTS.iter().map(|(word, _)| *word).collect();
-    let counts = reader.fields(at, &words)?;
+    let counts = reader.fields(located, &words)?;
 
     for (word, count) in COUNTS {
-        if let Some(at) = counts.get(reader, word) {
-            let most =
-                reader.value(&at, "write a number", |text| scalars::whole(text, 0, u32::MAX))?;
+        if let Some(located) = counts.get(reader, word) {
+            let most = reader
+                .value(&located, "write a number", |text| scalars::whole(text, 0, u32::MAX))?;
             limits.push((count, u64::from(most)));
         }
     }

@@ -10,17 +10,17 @@ use super::{StoryDraft, to_json};
 use crate::host_hooks::{PlayedHook, PlayedHooks};
 use crate::play::ScenarioEvent;
 
-const USUALLY_TAKES: Duration = Duration::from_secs(5);
+const DEFAULT_DURATION: Duration = Duration::from_secs(5);
 /// As in `spot.yaml`.
-const USUAL_LIMIT: Duration = Duration::from_mins(2);
+const DEFAULT_TIMEOUT: Duration = Duration::from_mins(2);
 
 impl StoryDraft {
     /// `settings: { hooks: { set-noout: { takes: 5s, within: 2m, does: { noout: true } } } }`
-    pub(super) fn define_hooks(&mut self, reader: &mut Reader<'_>, at: &Located<'_>) {
-        let Some(hooks) = reader.open_fields(at) else { return };
-        for (name, at) in hooks.all() {
+    pub(super) fn define_hooks(&mut self, reader: &mut Reader<'_>, located: &Located<'_>) {
+        let Some(hooks) = reader.open_fields(located) else { return };
+        for (name, definition) in hooks.all() {
             self.hooks.insert(name.to_owned());
-            let Some(hook) = played_hook(reader, &at) else { continue };
+            let Some(hook) = played_hook(reader, &definition) else { continue };
             let name = name.to_owned();
             self.change_hooks(Duration::ZERO, move |played| {
                 played.hooks.insert(name.clone(), hook.clone());
@@ -29,16 +29,18 @@ impl StoryDraft {
     }
 
     /// `hook_fails: { hook: drain-node, output: "no pod may be evicted" }`
+    ///
+    /// Returns `None` after reporting an error to `reader`.
     pub(super) fn hook_fails(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
     ) -> Option<()> {
         let help = "write `{ hook: NAME, output: TEXT }`";
-        let fields = reader.fields(at, &["hook", "output"])?;
+        let fields = reader.fields(located, &["hook", "output"])?;
         let hook = fields.need(reader, "hook", help)?;
-        let hook = self.hook(reader, &hook)?;
+        let hook = self.known_hook(reader, &hook)?;
         let output = fields.need(reader, "output", help)?;
         let output = reader.word(&output, help)?.to_owned();
 
@@ -49,31 +51,36 @@ impl StoryDraft {
     }
 
     /// `hook_works: drain-node`
+    ///
+    /// Returns `None` after reporting an error to `reader`.
     pub(super) fn hook_works(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
     ) -> Option<()> {
-        let hook = self.hook(reader, at)?;
-        self.change_hooks(after, move |played| drop(played.failing.remove(&hook)));
+        let hook = self.known_hook(reader, located)?;
+        self.change_hooks(after, move |played| {
+            played.failing.remove(&hook);
+        });
         Some(())
     }
 
     pub(super) fn expected_hooks(
         &self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
     ) -> Option<Vec<String>> {
-        let hooks = reader.list_or_one(at, "write the hooks in their order, or `[]` for none")?;
-        hooks.iter().map(|at| self.hook(reader, at)).collect()
+        let hooks =
+            reader.list_or_one(located, "write the hooks in their order, or `[]` for none")?;
+        hooks.iter().map(|item| self.known_hook(reader, item)).collect()
     }
 
-    fn hook(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<String> {
-        let name = reader.word(at, "write the name of a hook")?;
+    fn known_hook(&self, reader: &mut Reader<'_>, located: &Located<'_>) -> Option<String> {
+        let name = reader.word(located, "write the name of a hook")?;
         if !self.hooks.contains(name) {
             let help = "write it into `settings: { hooks: … }`";
-            reader.error(&at.place(), format!("this home has no hook `{name}`"), help);
+            reader.error(&located.place(), format!("this home has no hook `{name}`"), help);
             return None;
         }
         Some(name.to_owned())
@@ -87,25 +94,25 @@ impl StoryDraft {
     }
 }
 
-fn played_hook(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<PlayedHook> {
-    let fields = reader.fields(at, &["takes", "within", "does"])?;
-    let mut length = |key, usual| match fields.get(reader, key) {
-        Some(at) => reader.positive_duration(&at),
-        None => Some(usual),
+fn played_hook(reader: &mut Reader<'_>, located: &Located<'_>) -> Option<PlayedHook> {
+    let fields = reader.fields(located, &["takes", "within", "does"])?;
+    let mut length = |key, default| match fields.get(reader, key) {
+        Some(located) => reader.positive_duration(&located),
+        None => Some(default),
     };
-    let takes = length("takes", USUALLY_TAKES)?;
-    let within = length("within", USUAL_LIMIT)?;
+    let takes = length("takes", DEFAULT_DURATION)?;
+    let within = length("within", DEFAULT_TIMEOUT)?;
 
-    let Some(at) = fields.get(reader, "does") else {
+    let Some(does) = fields.get(reader, "does") else {
         return Some(PlayedHook { takes, within, does: None });
     };
-    match serde_json::from_value(to_json(at.node)) {
+    match serde_json::from_value(to_json(does.node)) {
         Ok(event @ (Event::Noout(_) | Event::DisableStorage { .. })) => {
             Some(PlayedHook { takes, within, does: Some(event) })
         }
         Ok(_) | Err(_) => {
             let help = "write `{ noout: true }` or `{ disable_storage: { storage, disabled } }`";
-            reader.error(&at.place(), "a hook of a story cannot do this", help);
+            reader.error(&does.place(), "a hook of a story cannot do this", help);
             None
         }
     }

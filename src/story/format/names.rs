@@ -16,7 +16,7 @@ impl StoryDraft {
     ) -> Vec<Located<'n>> {
         fields
             .get(reader, key)
-            .and_then(|at| reader.list_or_one(&at, "write a list"))
+            .and_then(|located| reader.list_or_one(&located, "write a list"))
             .unwrap_or_default()
     }
 
@@ -27,9 +27,9 @@ impl StoryDraft {
         key: &str,
     ) -> Vec<Vmid> {
         let mut guests = Vec::new();
-        for at in self.listed(reader, fields, key) {
-            let word = reader.word(&at, "write the number of a guest");
-            guests.extend(word.and_then(|word| self.guest(reader, &at, word)));
+        for located in self.listed(reader, fields, key) {
+            let word = reader.word(&located, "write the number of a guest");
+            guests.extend(word.and_then(|word| self.guest(reader, &located, word)));
         }
         guests
     }
@@ -42,26 +42,26 @@ impl StoryDraft {
         key: &str,
     ) -> Vec<Subject> {
         let mut all = Vec::new();
-        for at in self.listed(reader, fields, key) {
-            let Some(word) = reader.word(&at, "write a host or the number of a guest") else {
+        for located in self.listed(reader, fields, key) {
+            let Some(word) = reader.word(&located, "write a host or the number of a guest") else {
                 continue;
             };
             all.extend(if word.bytes().all(|byte| byte.is_ascii_digit()) {
-                self.guest(reader, &at, word).map(Subject::Guest)
+                self.guest(reader, &located, word).map(Subject::Guest)
             } else {
-                self.host(reader, &at).map(Subject::Host)
+                self.host(reader, &located).map(Subject::Host)
             });
         }
         all
     }
 
     /// A host of the cluster, or a machine.
-    pub(super) fn host(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<HostName> {
-        let word = reader.word(at, "write a host")?;
+    pub(super) fn host(&self, reader: &mut Reader<'_>, located: &Located<'_>) -> Option<HostName> {
+        let word = reader.word(located, "write a host")?;
         if self.hosts.contains(word) || self.machines.contains(word) {
             return Some(HostName::new(word));
         }
-        self.unknown_host(reader, at, word);
+        self.unknown_host(reader, located, word);
         None
     }
 
@@ -69,25 +69,29 @@ impl StoryDraft {
     pub(super) fn host_of_command(
         &self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
     ) -> Option<HostName> {
-        let word = reader.word(at, "write a host")?;
-        if self.named.contains(word) { Some(HostName::new(word)) } else { self.host(reader, at) }
+        let word = reader.word(located, "write a host")?;
+        if self.named.contains(word) {
+            Some(HostName::new(word))
+        } else {
+            self.host(reader, located)
+        }
     }
 
-    pub(super) fn unknown_host(&self, reader: &mut Reader<'_>, at: &Located<'_>, word: &str) {
+    pub(super) fn unknown_host(&self, reader: &mut Reader<'_>, located: &Located<'_>, word: &str) {
         let known: Vec<&str> = self.hosts.iter().map(String::as_str).collect();
         let help = match nearest(word, known.iter().copied()) {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("write {}", either(&known)),
         };
-        reader.error(&at.place(), format!("this home has no host `{word}`"), help);
+        reader.error(&located.place(), format!("this home has no host `{word}`"), help);
     }
 
     pub(super) fn guest(
         &self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         word: &str,
     ) -> Option<Vmid> {
         match scalars::vmid(word) {
@@ -95,11 +99,11 @@ impl StoryDraft {
             Ok(guest) => {
                 let known: Vec<String> = self.guests.iter().map(Vmid::to_string).collect();
                 let message = format!("this home has no guest {guest}");
-                reader.error(&at.place(), message, format!("there are {}", known.join(", ")));
+                reader.error(&located.place(), message, format!("there are {}", known.join(", ")));
                 None
             }
             Err(ValueError { message, help }) => {
-                reader.error(&at.place(), message, help);
+                reader.error(&located.place(), message, help);
                 None
             }
         }

@@ -18,19 +18,19 @@ impl StoryDraft {
         fields: &Fields<'_>,
         bundled: Option<&BundledHome>,
     ) -> Option<PolicyUpdate> {
-        let at = match (bundled, fields.has("policy")) {
+        let located = match (bundled, fields.has("policy")) {
             (Some(bundled), false) => {
                 self.policy.clone_from(&bundled.policy);
                 fields.get(reader, "home")?
             }
             (Some(_) | None, _) => {
-                let at =
+                let located =
                     fields.need(reader, "policy", "write a policy, as policy files have it")?;
-                self.policy = to_json(at.node).as_object().cloned().unwrap_or_default();
-                at
+                self.policy = to_json(located.node).as_object().cloned().unwrap_or_default();
+                located
             }
         };
-        Some(self.current_policy(reader, &at))
+        Some(self.current_policy(reader, &located))
     }
 
     /// The current policy, as its source would deliver it. A refused policy may be part of the
@@ -38,7 +38,7 @@ impl StoryDraft {
     pub(super) fn current_policy(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
     ) -> PolicyUpdate {
         self.policies += 1;
         let name = format!("policy-{}", self.policies);
@@ -54,18 +54,18 @@ impl StoryDraft {
             (None, fault) => {
                 let fault = fault.expect("a policy is refused for a fault");
                 let message = format!("spot refuses this policy: {}", fault.message);
-                reader.warning(&place_of(at, &fault.path), message, fault.help);
+                reader.warning(&place_of(located, &fault.path), message, fault.help);
                 PolicyUpdate::Refused { sentence: fault.message }
             }
         }
     }
 }
 
-/// The place in the story to which a path leads from `at`, or the last part of the path that
+/// The place in the story to which a path leads from `located`, or the last part of the path that
 /// exists.
-fn place_of(at: &Located<'_>, path: &str) -> Position {
+fn place_of(located: &Located<'_>, path: &str) -> Position {
     let path = path.trim_start_matches('.');
-    let next = match &at.node.value {
+    let next = match &located.node.value {
         yaml::Value::Map(entries) => entries.iter().find_map(|entry| {
             let rest = path.strip_prefix(entry.key.as_str())?;
             let whole = rest.is_empty() || rest.starts_with(['.', '[']);
@@ -81,9 +81,9 @@ fn place_of(at: &Located<'_>, path: &str) -> Position {
 
     match next {
         Some((node, step, key, rest)) => {
-            place_of(&Located { node, path: format!("{}{step}", at.path), key }, rest)
+            place_of(&Located { node, path: format!("{}{step}", located.path), key }, rest)
         }
-        None => at.place(),
+        None => located.place(),
     }
 }
 

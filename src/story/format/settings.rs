@@ -39,34 +39,37 @@ impl StoryDraft {
 
         let settings = fields.get(reader, "settings");
         let known = ["mode", "here", "doors", "signals", "ways", "hooks"];
-        let Some(fields) = settings.and_then(|at| reader.fields(&at, &known)) else {
+        let Some(fields) = settings.and_then(|located| reader.fields(&located, &known)) else {
             return (mode, here);
         };
 
-        if let Some(at) = fields.get(reader, "mode") {
+        if let Some(located) = fields.get(reader, "mode") {
             let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
-            mode = reader.one_of(&at, &modes).unwrap_or(mode);
+            mode = reader.one_of(&located, &modes).unwrap_or(mode);
         }
-        if let Some(at) = fields.get(reader, "here") {
-            here = self.here(reader, &at).unwrap_or(here);
+        if let Some(located) = fields.get(reader, "here") {
+            here = self.here(reader, &located).unwrap_or(here);
         }
 
-        if let Some(at) = fields.get(reader, "doors")
-            && let Some(doors) = reader.open_fields(&at)
+        if let Some(located) = fields.get(reader, "doors")
+            && let Some(doors) = reader.open_fields(&located)
         {
-            for (name, at) in doors.all() {
-                let door = self.door(reader, &at);
-                self.doors.extend(door.map(|door| (name.to_owned(), door)));
+            for (name, located) in doors.all() {
+                if let Some(door) = self.door(reader, &located) {
+                    self.doors.insert(name.to_owned(), door);
+                }
             }
         }
-        if let Some(at) = fields.get(reader, "hooks") {
-            self.define_hooks(reader, &at);
+        if let Some(located) = fields.get(reader, "hooks") {
+            self.define_hooks(reader, &located);
         }
-        if let Some(at) = fields.get(reader, "signals")
-            && let Some(signals) = reader.open_fields(&at)
+        if let Some(located) = fields.get(reader, "signals")
+            && let Some(signals) = reader.open_fields(&located)
         {
             self.signals.extend(
-                signals.all().map(|(name, at)| (name.to_owned(), values(reader, &at, calendar))),
+                signals
+                    .all()
+                    .map(|(name, located)| (name.to_owned(), values(reader, &located, calendar))),
             );
         }
 
@@ -74,16 +77,16 @@ impl StoryDraft {
     }
 
     /// Reads `here`: where `spot` runs.
-    fn here(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Here> {
+    fn here(&self, reader: &mut Reader<'_>, located: &Located<'_>) -> Option<Here> {
         let help = "write a host, `{ vmid: 105 }` or `outside`";
-        if matches!(at.node.value, yaml::Value::Map(_)) {
-            let fields = reader.fields(at, &["vmid"])?;
+        if matches!(located.node.value, yaml::Value::Map(_)) {
+            let fields = reader.fields(located, &["vmid"])?;
             let vmid = fields.need(reader, "vmid", help)?;
             return reader.value(&vmid, help, scalars::vmid).map(Here::Guest);
         }
-        match reader.word(at, help) {
+        match reader.word(located, help) {
             Some("outside") => Some(Here::Outside),
-            _ => self.host(reader, at).map(Here::Host),
+            _ => self.host(reader, located).map(Here::Host),
         }
     }
 
@@ -91,15 +94,19 @@ impl StoryDraft {
     pub(super) fn signal(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &Located<'_>,
+        located: &Located<'_>,
         after: Duration,
         lasts: Duration,
         calendar: &StoryCalendar,
     ) -> Option<()> {
-        for (name, at) in reader.open_fields(at)?.all() {
+        for (name, located) in reader.open_fields(located)?.all() {
             if !self.signals.contains_key(name) {
                 let help = format!("write `settings: {{ signals: {{ {name}: 0 }} }}`");
-                reader.error(&at.key_place(), format!("this home has no signal `{name}`"), help);
+                reader.error(
+                    &located.key_place(),
+                    format!("this home has no signal `{name}`"),
+                    help,
+                );
                 return None;
             }
 
@@ -108,11 +115,11 @@ impl StoryDraft {
                 |event: &_| matches!(event, ScenarioEvent::Signal(signal, _) if signal == name);
             self.events.retain(|(at, event)| *at < after || !is_for_this_signal(event));
 
-            let values: Vec<Option<SignalValues>> = match to_json(at.node) {
+            let values: Vec<Option<SignalValues>> = match to_json(located.node) {
                 Value::Array(all) => {
                     all.iter().map(|value| single_value(value).map(SignalValues::One)).collect()
                 }
-                _ => vec![values(reader, &at, calendar)],
+                _ => vec![values(reader, &located, calendar)],
             };
             let cycles_for =
                 if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
@@ -130,11 +137,11 @@ impl StoryDraft {
 /// each value holds until the next, and the last for a day.
 fn values(
     reader: &mut Reader<'_>,
-    at: &Located<'_>,
+    located: &Located<'_>,
     calendar: &StoryCalendar,
 ) -> Option<SignalValues> {
-    let Value::Object(given) = to_json(at.node) else {
-        return single_value(&to_json(at.node)).map(SignalValues::One);
+    let Value::Object(given) = to_json(located.node) else {
+        return single_value(&to_json(located.node)).map(SignalValues::One);
     };
     // A source as in `spot.yaml`, which a story cannot read.
     if given.contains_key("url") || given.contains_key("nut") {
@@ -145,7 +152,7 @@ fn values(
         |(time, value): (&String, &Value)| Some((calendar.after(time).ok()?, value.as_f64()?));
     let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
         let help = "write times and numbers: `{ \"Mon 22:00\": 0.30, \"Tue 01:00\": 0.10 }`";
-        reader.error(&at.place(), "this is not a list of prices", help);
+        reader.error(&located.place(), "this is not a list of prices", help);
         return None;
     };
 

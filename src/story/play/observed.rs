@@ -21,15 +21,15 @@ use crate::machines::with_machines;
 
 impl Simulation {
     pub(super) fn backend<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedBackend<K> {
-        let transport = ObservedTransport { inner: self.transport(), hooks: hooks.clone() };
+        let transport = ObservedTransport { inner: self.transport(), observer: hooks.clone() };
         let inner = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints())
             .standalone(self.world().is_standalone());
         ObservedBackend {
             inner: with_machines(inner, &self.world),
-            hooks: hooks.clone(),
+            observer: hooks.clone(),
             world: self.world.clone(),
             host_hooks: self.host_hooks.clone(),
-            booted: self.booted.get(),
+            boot_monotonic: self.booted.get(),
         }
     }
 }
@@ -37,10 +37,11 @@ impl Simulation {
 /// The real backend, which also plays the story's host hooks and passes each request to [`Hooks`].
 pub(super) struct ObservedBackend<K> {
     inner: WithMachines<PveBackend, MemoryLink>,
-    hooks: Rc<K>,
+    observer: Rc<K>,
     world: SharedWorld,
     host_hooks: Rc<RefCell<PlayedHooks>>,
-    booted: Option<Duration>,
+    /// The monotonic time at which the machine of `spot` booted, if it has lost power.
+    boot_monotonic: Option<Duration>,
 }
 
 impl<K: Hooks> Backend for ObservedBackend<K> {
@@ -50,7 +51,7 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
 
     fn booted(&self) -> Option<Timestamp> {
         let now = self.now();
-        self.booted.map(|booted| now.civil - now.monotonic + booted)
+        self.boot_monotonic.map(|boot| now.civil - now.monotonic + boot)
     }
 
     async fn wait_until(&self, at: Moment) {
@@ -66,40 +67,41 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
-        let mut ends = Vec::new();
-        let mut others = Vec::new();
+        let mut hook_results = Vec::new();
+        let mut pve_questions = Vec::new();
         for question in questions {
             let Question::Hook(run) = question else {
-                others.push(question.clone());
+                pve_questions.push(question.clone());
                 continue;
             };
 
             let now = self.inner.now();
             let mut world = self.world.lock().expect("nothing is played on after a panic");
-            let end = self.host_hooks.borrow_mut().end_of(run, now, &mut world);
-            ends.extend(end.map(|end| (question.clone(), end)));
+            if let Some(result) = self.host_hooks.borrow_mut().result_of(run, now, &mut world) {
+                hook_results.push((question.clone(), result));
+            }
         }
 
-        let mut seen = self.inner.observe(&others).await;
-        for (question, end) in ends {
-            seen.answers.insert(question, end);
+        let mut seen = self.inner.observe(&pve_questions).await;
+        for (question, result) in hook_results {
+            seen.answers.insert(question, result);
         }
         seen
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
-        self.hooks.on_request(request, self.inner.perform(request)).await
+        self.observer.on_request(request, self.inner.perform(request)).await
     }
 }
 
 struct ObservedTransport<K> {
     inner: MemoryTransport<LeapClock>,
-    hooks: Rc<K>,
+    observer: Rc<K>,
 }
 
 impl<K> Clone for ObservedTransport<K> {
     fn clone(&self) -> ObservedTransport<K> {
-        ObservedTransport { inner: self.inner.clone(), hooks: self.hooks.clone() }
+        ObservedTransport { inner: self.inner.clone(), observer: self.observer.clone() }
     }
 }
 
@@ -109,7 +111,7 @@ impl<K: Hooks> Transport for ObservedTransport<K> {
     }
 
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        self.hooks.before_call(&call);
+        self.observer.before_call(&call);
         self.inner.send(call).await
     }
 }
