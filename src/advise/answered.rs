@@ -78,7 +78,9 @@ impl Home {
         }
 
         if was_always_on {
-            keys.extend(macs.map(|macs| ("mac".into(), macs)));
+            if let Some(macs) = macs {
+                keys.insert("mac".into(), macs);
+            }
             self.settled_hosts.remove(host);
         } else if tier == Tier::Low {
             let removed: Vec<_> = KEYS_OF_SLEEPERS

@@ -431,7 +431,7 @@ fn guest_uses(
 ) -> BTreeMap<Vmid, GuestUse> {
     let mut uses = BTreeMap::new();
     for (vmid, observed) in findings.seen.guests.iter().filter(|(_, observed)| !observed.template) {
-        let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
+        let history = findings.histories.get(vmid).map(Vec::as_slice).unwrap_or_default();
 
         // "Start at boot" starts a stopped guest with the first wake of its host.
         let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)

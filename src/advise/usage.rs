@@ -100,7 +100,9 @@ impl GuestUse {
                 if used {
                     loads.push(average);
                 }
-                memory.extend(memory_bytes.map(|bytes| bytes as f64));
+                if let Some(bytes) = memory_bytes {
+                    memory.push(bytes as f64);
+                }
             }
             let starts = std::iter::successors(Some(sample.from), |at| Some(*at + HALF_HOUR));
             half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));

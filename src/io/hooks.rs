@@ -301,10 +301,10 @@ mod tests {
             };
 
             let end = call(&hook, &run("host3", "drain")).await;
-            let asked = server.join().unwrap();
+            let request = server.join().unwrap();
 
-            assert!(asked.starts_with("POST /hunter2/host3 "), "{asked}");
-            assert!(asked.contains(r#""hook":"before_off""#), "{asked}");
+            assert!(request.starts_with("POST /hunter2/host3 "), "{request}");
+            assert!(request.contains(r#""hook":"before_off""#), "{request}");
             assert_eq!(end.is_ok(), succeeds, "{end:?}");
             assert!(!format!("{end:?}").contains("hunter2"), "{end:?}");
         }

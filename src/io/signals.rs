@@ -176,7 +176,7 @@ pub async fn logged_read(
 
 /// The current value or list of a signal, or why it cannot be read.
 pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues, String> {
-    let asked = async {
+    let exchange = async {
         let value = match &source.protocol {
             SignalProtocol::Http(request, json) => {
                 http::value(&http::fetch(request).await?, json.as_deref())?
@@ -200,7 +200,7 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
     } else {
         READ_TIMEOUT
     };
-    tokio::time::timeout(within, asked)
+    tokio::time::timeout(within, exchange)
         .await
         .unwrap_or_else(|_| Err(format!("no response within {} s", within.as_secs())))
 }

@@ -247,8 +247,9 @@ impl Survey {
             let members = self.data(to, format!("{DATACENTER}/groups/{group}")).await?;
             // The rules of a group apply at the interface for which it is inserted.
             for member in entries(&members) {
-                let rule = Rule::read(member, book).await?;
-                rules.extend(rule.map(|rule| Rule { interface: text(entry, "iface"), ..rule }));
+                if let Some(rule) = Rule::read(member, book).await? {
+                    rules.push(Rule { interface: text(entry, "iface"), ..rule });
+                }
             }
         }
         Ok(rules)

@@ -90,9 +90,9 @@ impl Survey {
     ) -> Result<Vec<LoadSample>, String> {
         let path = format!("/nodes/{node}/{}/{vmid}/rrddata", super::api_name(kind));
         let rows = async |timeframe: &str, function: &str| {
-            let asked = [("timeframe", timeframe), ("cf", function)];
+            let query = [("timeframe", timeframe), ("cf", function)];
             let read = |body: &[u8]| wire::data::<Vec<Row>>(body);
-            match self.client.get(to, path.clone(), &asked, STORAGE_LIMIT, read).await {
+            match self.client.get(to, path.clone(), &query, STORAGE_LIMIT, read).await {
                 Err(ReadError::Refused { status: 500, sentence })
                     if sentence.contains("No such file") =>
                 {

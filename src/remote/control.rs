@@ -47,7 +47,7 @@ pub const VERSION: u32 = 1;
 const LINE_BYTES: usize = 64 * 1024;
 /// The most connections, including followers. At the limit, a new one replaces the one that has
 /// been idle longest.
-const PEERS: usize = 32;
+const MAX_CONNECTIONS: usize = 32;
 
 /// A message from a peer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -38,7 +38,7 @@ pub fn items(value: &Value) -> Vec<Value> {
     value.as_sequence().cloned().unwrap_or_else(|| vec![value.clone()])
 }
 
-/// A value on one line. The library writes only the block style, in which a rule takes six.
+/// A value on one line. `serde_yaml` writes only the block style, in which a rule takes six lines.
 pub fn flow(value: &Value) -> String {
     match value {
         Value::Null => "null".into(),
@@ -48,11 +48,7 @@ pub fn flow(value: &Value) -> String {
             let is_word = text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-/% ".contains(&b));
             let stays_text =
                 is_word && serde_yaml::from_str(text).is_ok_and(|parsed: Value| parsed == *value);
-            if stays_text {
-                text.clone()
-            } else {
-                serde_json::Value::from(text.as_str()).to_string()
-            }
+            if stays_text { text.clone() } else { quoted(text) }
         }
         Value::Sequence(all) => {
             format!("[{}]", all.iter().map(flow).collect::<Vec<_>>().join(", "))
@@ -64,4 +60,9 @@ pub fn flow(value: &Value) -> String {
         }
         Value::Tagged(tagged) => name(&tagged.value),
     }
+}
+
+/// `text` in double quotes. A JSON string is also valid YAML.
+fn quoted(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
 }

@@ -111,8 +111,8 @@ async fn serve(
             Habit::DiesIdle(_) if answered > 0 => return,
             Habit::DiesIdle(text) => stream.write_all(text.as_bytes()).await.unwrap(),
             Habit::Odd(seed) => {
-                let asked = seen.borrow().len() as u64;
-                let mut random = fastrand::Rng::with_seed(seed + asked);
+                let request_count = seen.borrow().len() as u64;
+                let mut random = fastrand::Rng::with_seed(seed + request_count);
                 let (head, goes_on) = odd_head(&mut random);
                 // The client may already have closed the connection after an error.
                 if stream.write_all(&head).await.is_err() || !goes_on {
@@ -756,8 +756,10 @@ fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
             }
         }
 
-        let asked = server.requests();
-        assert!(asked.iter().all(|request| request.starts_with("GET /api2/json/x HTTP/1.1\r\n")));
+        let requests = server.requests();
+        assert!(
+            requests.iter().all(|request| request.starts_with("GET /api2/json/x HTTP/1.1\r\n"))
+        );
         assert!(read > HEADS / 10 && read < HEADS, "{read} of {HEADS} were read");
     });
 }

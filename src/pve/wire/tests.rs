@@ -231,7 +231,9 @@ fn spoil(value: &mut serde_json::Value, random: &mut fastrand::Rng) -> Option<St
             }
 
             match random.usize(..=nonsense.len()) {
-                0 => drop(map.remove(&key)),
+                0 => {
+                    map.remove(&key);
+                }
                 nth => *inside = nonsense[nth - 1].clone(),
             }
             Some(key)

@@ -20,8 +20,8 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use super::{
-    Admin, AdminRequest, ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope,
-    ServerMessage, VERSION,
+    Admin, AdminRequest, ClientEnvelope, ClientMessage, LINE_BYTES, MAX_CONNECTIONS, Query,
+    ServerEnvelope, ServerMessage, VERSION,
 };
 
 /// A peer that sends nothing for this long is disconnected.
@@ -204,7 +204,7 @@ impl ControlServer {
     /// After each turn it checks that its socket still exists: a cleanup of `/run` would otherwise
     /// leave the service unreachable.
     pub async fn serve(self, listener: UnixListener) {
-        let slots = Arc::new(Semaphore::new(PEERS));
+        let slots = Arc::new(Semaphore::new(MAX_CONNECTIONS));
         let idle = IdleConnections::default();
         let mut socket = SocketFile::new(listener);
         let mut turns = self.published.clone();
@@ -567,7 +567,7 @@ async fn refuse_connection(stream: UnixStream) {
     let _ = send_message(
         &mut write,
         error((
-            format!("{PEERS} connections to the service are open already"),
+            format!("{MAX_CONNECTIONS} connections to the service are open already"),
             "close one, or try again in a moment".to_owned(),
         )),
     )

@@ -13,6 +13,10 @@ use tokio::sync::{broadcast, mpsc, watch};
 
 use super::*;
 
+const MAILBOX_CAPACITY: usize = 4;
+const CONFIRMED: bool = true;
+const UNCONFIRMED: bool = false;
+
 struct Fixture {
     _folder: tempfile::TempDir,
     path: PathBuf,
@@ -45,7 +49,7 @@ fn entry(seq: u64) -> EntryView {
 fn fixture() -> Fixture {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("spot.sock");
-    let (mailbox, submissions) = mpsc::channel(4);
+    let (mailbox, submissions) = mpsc::channel(MAILBOX_CAPACITY);
     let publications = watch::Sender::new(published(0));
     let entries = broadcast::Sender::new(16);
 
@@ -70,7 +74,7 @@ fn fixture() -> Fixture {
 }
 
 /// Sends raw bytes and returns the first line of the answer.
-async fn raw(fixture: &Fixture, bytes: &[u8]) -> String {
+async fn send_raw(fixture: &Fixture, bytes: &[u8]) -> String {
     let mut stream = BufReader::new(UnixStream::connect(&fixture.path).await.unwrap());
     // The server may disconnect before it has read everything; only its answer matters.
     let _ = stream.get_mut().write_all(bytes).await;
@@ -79,7 +83,7 @@ async fn raw(fixture: &Fixture, bytes: &[u8]) -> String {
     line
 }
 
-fn me() -> String {
+fn current_user() -> String {
     let uid = nix::unistd::Uid::current();
     nix::unistd::User::from_uid(uid).unwrap().map_or(format!("user {uid}"), |user| user.name)
 }
@@ -90,11 +94,11 @@ async fn a_command_reaches_the_service_with_its_user() {
     let command = Command::Freeze { host: "host3".into() };
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
 
-    let (reply, ()) = tokio::join!(client.submit(command.clone(), true), async {
+    let (reply, ()) = tokio::join!(client.submit(command.clone(), CONFIRMED), async {
         let submission = fixture.submissions.recv().await.unwrap();
         assert_eq!(
             (&submission.command, submission.by, submission.confirmed),
-            (&command, me(), true)
+            (&command, current_user(), true)
         );
         let sentences = vec!["host3 is left exactly as it is".into()];
         let follow = vec![];
@@ -120,9 +124,9 @@ async fn a_deleted_socket_is_created_again_after_the_next_turn() {
     client.query(Query::Status).await.unwrap();
 
     // First the socket is removed, then it is replaced by a stale one.
-    for left in [false, true] {
+    for leaves_stale_socket in [false, true] {
         std::fs::remove_file(&fixture.path).unwrap();
-        if left {
+        if leaves_stale_socket {
             drop(std::os::unix::net::UnixListener::bind(&fixture.path).unwrap());
         }
         assert!(matches!(
@@ -215,20 +219,20 @@ async fn invalid_bytes_get_an_error_message() {
     ] {
         let mut bytes = bytes.to_vec();
         bytes.push(b'\n');
-        let line = raw(&fixture, &bytes).await;
+        let line = send_raw(&fixture, &bytes).await;
         assert!(line.starts_with(r#"{"v":1,"error":{"sentence":"#), "{line}");
         assert!(line.contains(expected), "{line}");
         assert!(line.contains(r#""remedy":"#), "{line}");
     }
 
     let nested = r#"{"v":1,"look":"#.to_owned() + &"[".repeat(50_000) + "\n";
-    assert!(raw(&fixture, nested.as_bytes()).await.contains("is not understood"));
+    assert!(send_raw(&fixture, nested.as_bytes()).await.contains("is not understood"));
 }
 
 #[tokio::test]
 async fn an_endless_line_is_cut_off() {
     let fixture = fixture();
-    let line = raw(&fixture, &vec![b'a'; 1024 * 1024]).await;
+    let line = send_raw(&fixture, &vec![b'a'; 1024 * 1024]).await;
     assert!(line.contains("longer than 64 KiB"), "{line}");
 }
 
@@ -248,26 +252,29 @@ async fn a_connection_continues_after_an_invalid_request() {
 async fn excess_connections_are_refused_until_one_closes() {
     let fixture = fixture();
     let mut peers = Vec::new();
-    for _ in 0..PEERS {
+    for _ in 0..MAX_CONNECTIONS {
         let client = ControlClient::connect(&fixture.path).await.unwrap();
         let mut following = client.follow().await.unwrap();
         following.next().await.unwrap();
         peers.push(following);
     }
 
-    let line = raw(&fixture, b"").await;
+    let line = send_raw(&fixture, b"").await;
     assert!(line.contains("32 connections to the service are open already"), "{line}");
 
     drop(peers.pop());
     // The slot is free once the service has noticed the disconnect.
-    let client = loop {
-        let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-        if client.query(Query::Plan).await.is_ok() {
-            break client;
+    let served = async {
+        loop {
+            let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+            if client.query(Query::Plan).await.is_ok() {
+                break;
+            }
+            tokio::task::yield_now().await;
         }
-        tokio::task::yield_now().await;
     };
-    drop(client);
+    let limit = std::time::Duration::from_mins(1);
+    tokio::time::timeout(limit, served).await.expect("the slot becomes free");
 }
 
 /// A client is silent while its user considers a prompt. The longest idle one is closed first.
@@ -275,11 +282,11 @@ async fn excess_connections_are_refused_until_one_closes() {
 async fn silent_connections_hold_up_nobody() {
     let fixture = fixture();
     let mut silent = Vec::new();
-    for _ in 0..PEERS {
+    for _ in 0..MAX_CONNECTIONS {
         silent.push(BufReader::new(UnixStream::connect(&fixture.path).await.unwrap()));
     }
 
-    for _ in 0..2 * PEERS {
+    for _ in 0..2 * MAX_CONNECTIONS {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         client.query(Query::Plan).await.unwrap();
         // It stays open, and is silent from now on.
@@ -298,17 +305,17 @@ async fn a_full_queue_and_a_stopped_service_are_reported() {
     let mut fixture = fixture();
     let command = Command::Unfreeze { host: "host3".into() };
     let mut waiting = Vec::new();
-    for _ in 0..4 {
+    for _ in 0..MAILBOX_CAPACITY {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         let command = command.clone();
-        waiting.push(tokio::spawn(async move { client.submit(command, false).await }));
+        waiting.push(tokio::spawn(async move { client.submit(command, UNCONFIRMED).await }));
     }
-    while fixture.submissions.len() < 4 {
+    while fixture.submissions.len() < MAILBOX_CAPACITY {
         tokio::task::yield_now().await;
     }
 
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
-    let full = client.submit(command.clone(), false).await.unwrap_err();
+    let full = client.submit(command.clone(), UNCONFIRMED).await.unwrap_err();
     assert_eq!(full.to_string(), "too many requests at once");
 
     fixture.submissions.close();
@@ -316,7 +323,7 @@ async fn a_full_queue_and_a_stopped_service_are_reported() {
     for waiting in waiting {
         assert_eq!(waiting.await.unwrap().unwrap_err().to_string(), "the service is stopping");
     }
-    let stopped = client.submit(command, false).await.unwrap_err();
+    let stopped = client.submit(command, UNCONFIRMED).await.unwrap_err();
     assert_eq!(stopped.to_string(), "the service is stopping");
 }
 

@@ -1,8 +1,8 @@
 //! `/api/v1`: what the command line can do, for phones, scripts and other machines.
 //!
 //! Every request is answered by the code that answers the control socket, so documents, previews
-//! and refusals are the same. A request needs a token, whose name stands in the journal and holds
-//! its leases. Cookies count for nothing here, so another site cannot act through a browser.
+//! and refusals are the same. A request needs a token, whose name is recorded as the author and
+//! lease holder. Cookies are ignored, which prevents cross-site request forgery.
 
 mod access;
 mod body;
@@ -42,7 +42,7 @@ pub(super) fn routes() -> Router<Web> {
         .route("/api/v1/week", get(reading::week))
         .route("/api/v1/hosts/{host}", get(reading::host))
         .route("/api/v1/hosts/{host}/{command}", post(commands::for_host))
-        .route("/api/v1/guests/{guest}/up", post(commands::for_guest))
+        .route("/api/v1/guests/{guest}/up", post(commands::start_guest))
         .route("/api/v1/guests/{guest}/down", post(commands::stop_guest))
         .route("/api/v1/control", post(relay::control))
         .method_not_allowed_fallback(wrong_method)
@@ -50,20 +50,22 @@ pub(super) fn routes() -> Router<Web> {
         .route_layer(map_response(always_json))
 }
 
-/// The router itself refuses a path that is not UTF-8, and does so in plain text.
+/// The router itself refuses a path that is not UTF-8, and does so in plain text. The handlers
+/// report their errors as JSON, so a plain 400 is taken for that refusal.
 async fn always_json(response: Response) -> Response {
     let kind = response.headers().get(header::CONTENT_TYPE);
     let is_json = kind.is_some_and(|kind| kind == "application/json");
     if response.status() == StatusCode::BAD_REQUEST && !is_json {
-        return ApiError::bad((
+        return ApiError::bad_request(
             "the path is not valid UTF-8".to_owned(),
             "write the name as the policy or PVE has it".to_owned(),
-        ))
+        )
         .into_response();
     }
     response
 }
 
+/// The unused [`ApiCaller`] checks the token before the 404 is sent.
 async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {
     no_route(StatusCode::NOT_FOUND, &method, &uri)
 }

@@ -191,8 +191,8 @@ impl ApiError {
     }
 
     /// For a request that is malformed.
-    pub(super) fn bad(advice: (String, String)) -> ApiError {
-        ApiError::new(StatusCode::BAD_REQUEST, advice)
+    pub(super) fn bad_request(sentence: String, remedy: String) -> ApiError {
+        ApiError::new(StatusCode::BAD_REQUEST, (sentence, remedy))
     }
 
     /// For a request that would wait or stream while all slots for that are taken.

@@ -92,7 +92,7 @@ pub(super) async fn for_host(
 }
 
 /// `POST /api/v1/guests/GUEST/up`
-pub(super) async fn for_guest(
+pub(super) async fn start_guest(
     caller: ApiCaller,
     Path(guest): Path<String>,
     uri: Uri,

@@ -47,16 +47,16 @@ impl Options {
                 } else {
                     format!("its options are: {}", known.join(", "))
                 };
-                return Err(ApiError::bad((
+                return Err(ApiError::bad_request(
                     format!("`{name}` is not an option of this request"),
                     remedy,
-                )));
+                ));
             }
             if options.insert(name.clone(), value).is_some() {
-                return Err(ApiError::bad((
+                return Err(ApiError::bad_request(
                     format!("`{name}` is given twice"),
                     "give it once".to_owned(),
-                )));
+                ));
             }
         }
 
@@ -109,10 +109,10 @@ impl Options {
 }
 
 pub(super) fn invalid_value(name: &str, why: &str) -> ApiError {
-    ApiError::bad((
+    ApiError::bad_request(
         format!("`{name}` has an invalid value: {why}"),
         "/api/v1/openapi.json describes each option".to_owned(),
-    ))
+    )
 }
 
 fn form(bytes: &[u8]) -> Vec<(String, String)> {
@@ -121,10 +121,10 @@ fn form(bytes: &[u8]) -> Vec<(String, String)> {
 
 fn object(body: &[u8]) -> Result<Vec<(String, String)>, ApiError> {
     let fields: Map<String, Value> = serde_json::from_slice(body).map_err(|why| {
-        ApiError::bad((
+        ApiError::bad_request(
             format!("the body is not understood: {why}"),
             "send a JSON object, a form, or no body".to_owned(),
-        ))
+        )
     })?;
 
     fields
