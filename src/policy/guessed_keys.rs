@@ -1,6 +1,6 @@
 //! The help for guessed keys: for the hours in which a host is off, and from `spot.yaml`.
 
-use spot_yaml::diagnostic::Diagnostic;
+use spot_yaml::diagnostic::{Diagnostic, FaultKind};
 
 /// An unknown key with one of these words in it is taken to name hours in which a host is off.
 const WORDS_FOR_OFF: [&str; 9] =
@@ -10,52 +10,39 @@ const WORDS_FOR_OFF: [&str; 9] =
 const OF_CONFIG: [&str; 10] =
     ["doors", "signals", "hooks", "checks", "machines", "ways", "notices", "page", "price", "mode"];
 
-/// Says in the error for a key of `spot.yaml` that it belongs there.
-pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
+const HOURS_OFF_HELP: &str = "a policy names the hours in which its hosts are on; for off from \
+    01:00 to 07:00, give it `run: [{ from: \"07:00\", to: \"01:00\" }]`";
+const HOLIDAYS_HELP: &str = "write `except: [\"12-24..01-02\"]` at the top of the file or in a \
+    policy; for a single holiday, run `spot down HOST --from DATE --until DATE`";
+const SECOND_ACCEPT_HELP: &str =
+    "write both in one list: `accept: [{ problem: … }, { problem: … }]`";
+
+/// Replaces the help of an error about a key, if the key shows what its writer wanted.
+pub(crate) fn improve_help(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
-    let unknown = format!("unknown key `{key}`");
-    let help = format!("`{key}` belongs in spot.yaml, not in a policy");
     let is_top_level = key == fault.path;
     let belongs_in_config = key == "doors" || (is_top_level && OF_CONFIG.contains(&key));
-    if belongs_in_config && fault.message == unknown {
-        fault.help = help;
-    }
-}
-
-/// Says in the error for a second `accept` how two problems are accepted. `spot` suggests a whole
-/// `accept:` line for each problem, so people paste two.
-pub(crate) fn explain_second_accept(fault: &mut Diagnostic) {
-    if fault.message == "the key `accept` is given twice" {
-        fault.help =
-            "write both in one list: `accept: [{ problem: … }, { problem: … }]`".to_owned();
-    }
-}
-
-/// Says in the error for a key like `holidays` how days without windows are written.
-pub(crate) fn explain_holidays(fault: &mut Diagnostic) {
-    let key = fault.path.rsplit('.').next().unwrap_or_default();
     let means_holidays = ["holiday", "vacation"].contains(&key.trim_end_matches('s'));
-    if means_holidays && fault.message == format!("unknown key `{key}`") {
-        fault.help =
-            "write `except: [\"12-24..01-02\"]` at the top of the file or in a policy; for \
-                      a single holiday, run `spot down HOST --from DATE --until DATE`"
-                .to_owned();
-    }
-}
-
-/// Says in the error for a key like `off` how those hours are written.
-pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
-    let key = fault.path.rsplit('.').next().unwrap_or_default();
     let means_off = key.split(['_', '-', ' ']).any(|word| WORDS_FOR_OFF.contains(&word));
-    let unknown = format!("unknown key `{key}`");
-    let help = "a policy names the hours in which its hosts are on; for off from 01:00 to 07:00, \
-                give it `run: [{ from: \"07:00\", to: \"01:00\" }]`"
-        .to_owned();
-    // A misspelt `min_off` has its own help, and a guest's rule names no hours of a host.
-    let is_misspelt = fault.help.ends_with('?');
-    if means_off && fault.message == unknown && !is_misspelt && !fault.path.starts_with("guests") {
-        fault.help = help;
-    }
+
+    fault.help = match fault.kind {
+        FaultKind::UnknownKey | FaultKind::MisspeltKey if belongs_in_config => {
+            format!("`{key}` belongs in spot.yaml, not in a policy")
+        }
+        FaultKind::UnknownKey | FaultKind::MisspeltKey if means_holidays => {
+            HOLIDAYS_HELP.to_owned()
+        }
+        // A misspelt `min_off` has its own help, and a guest's rule names no hours of a host.
+        FaultKind::UnknownKey if means_off && !fault.path.starts_with("guests") => {
+            HOURS_OFF_HELP.to_owned()
+        }
+        // `spot` suggests a whole `accept:` line for each problem, so people paste two.
+        FaultKind::DuplicateKey if key == "accept" => SECOND_ACCEPT_HELP.to_owned(),
+        FaultKind::UnknownKey
+        | FaultKind::MisspeltKey
+        | FaultKind::DuplicateKey
+        | FaultKind::Other => return,
+    };
 }
 
 #[cfg(test)]

@@ -116,10 +116,7 @@ pub fn read_despite(
         let mut found = parsed.reader.faults;
         found.sort_by_key(|fault| fault.span.start);
         for fault in &mut found {
-            crate::guessed_keys::explain_hours_off(fault);
-            crate::guessed_keys::explain_holidays(fault);
-            crate::guessed_keys::explain_key_of_config(fault);
-            crate::guessed_keys::explain_second_accept(fault);
+            crate::guessed_keys::improve_help(fault);
         }
         faults.extend(found);
     }

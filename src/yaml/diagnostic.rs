@@ -6,10 +6,22 @@ pub enum Severity {
     Warning,
 }
 
+/// What a fault is about, for callers that know a better help for some keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultKind {
+    /// An unknown key that resembles no known one.
+    UnknownKey,
+    /// An unknown key for which the help suggests a similar one.
+    MisspeltKey,
+    DuplicateKey,
+    Other,
+}
+
 /// One fault in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     pub severity: Severity,
+    pub kind: FaultKind,
     pub file: String,
     /// Counted from 1, in characters.
     pub line: usize,
@@ -35,6 +47,7 @@ impl Diagnostic {
     pub fn of_file(file: &str, message: impl Into<String>, help: impl Into<String>) -> Diagnostic {
         Diagnostic {
             severity: Severity::Error,
+            kind: FaultKind::Other,
             file: file.to_owned(),
             line: 1,
             column: 1,
@@ -67,7 +80,17 @@ impl SourceMark {
         let SourceMark { file, line, column, path, span } = self.clone();
         let message = message.into();
         let help = help.into();
-        Diagnostic { severity, file, line, column, path, message, help, span }
+        Diagnostic {
+            severity,
+            kind: FaultKind::Other,
+            file,
+            line,
+            column,
+            path,
+            message,
+            help,
+            span,
+        }
     }
 
     pub fn error(&self, message: impl Into<String>, help: impl Into<String>) -> Diagnostic {

@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 use super::lookalikes::{self, Lookalike};
 use super::scalars::{self, ValueError};
 use super::yaml::{self, Entry, MERGE, Node, SyntaxError, Tree, Value, brief, has_colon};
-use crate::diagnostic::{Diagnostic, Severity, SourceMark};
+use crate::diagnostic::{Diagnostic, FaultKind, Severity, SourceMark};
 
 /// Shorter values are single characters or words that may be quoted in errors.
 const SHORTEST_SECRET: usize = 3;
@@ -215,13 +215,13 @@ impl<'f> Reader<'f> {
     }
 
     pub fn error(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
-        self.report(Severity::Error, at, message.into(), help.into());
+        self.report(Severity::Error, FaultKind::Other, at, message.into(), help.into());
     }
 
     /// Adds an error about a word. If the word contains a character that only looks like an ASCII
     /// one, that is reported as the cause.
     pub fn refuse(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
-        self.report_word(Severity::Error, at, message.into(), help.into());
+        self.report_word(Severity::Error, FaultKind::Other, at, message.into(), help.into());
     }
 
     /// Warns about a name that cannot exist in PVE, because it contains characters other than
@@ -235,17 +235,31 @@ impl<'f> Reader<'f> {
         if let Some(odd) = odd {
             let odd = if odd == ' ' { "a blank".to_owned() } else { format!("`{odd}`") };
             let message = format!("no {what} of PVE holds {odd}, so this never matches");
-            self.report_word(Severity::Warning, &at.place(), message, help.to_owned());
+            self.report_word(
+                Severity::Warning,
+                FaultKind::Other,
+                &at.place(),
+                message,
+                help.to_owned(),
+            );
         }
     }
 
-    fn report_word(&mut self, severity: Severity, at: &Position, message: String, help: String) {
+    fn report_word(
+        &mut self,
+        severity: Severity,
+        kind: FaultKind,
+        at: &Position,
+        message: String,
+        help: String,
+    ) {
         match lookalikes::first(&self.text[at.span.clone()]) {
             Some(Lookalike { span, message, help }) => {
                 let span = at.span.start + span.start..at.span.start + span.end;
-                self.report(severity, &Position { span, path: at.path.clone() }, message, help);
+                let at = Position { span, path: at.path.clone() };
+                self.report(severity, FaultKind::Other, &at, message, help);
             }
-            None => self.report(severity, at, message, help),
+            None => self.report(severity, kind, at, message, help),
         }
     }
 
@@ -257,7 +271,7 @@ impl<'f> Reader<'f> {
 
     /// Adds the YAML syntax errors.
     pub fn broken(&mut self, broken: Vec<SyntaxError>) {
-        for SyntaxError { span, path, message, mut help } in broken {
+        for SyntaxError { kind, span, path, message, mut help } in broken {
             if self.without_values && span.len() > SHORTEST_SECRET {
                 help = help.replace(&brief(&self.text[span.clone()]), "…");
             }
@@ -276,27 +290,35 @@ impl<'f> Reader<'f> {
                     let span = line + odd.start..line + odd.end;
                     self.error(&Position { span, path }, message, help);
                 }
-                None => self.error(&Position { span, path }, message, help),
+                None => self.report(Severity::Error, kind, &Position { span, path }, message, help),
             }
         }
     }
 
     pub fn warning(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
-        self.report(Severity::Warning, at, message.into(), help.into());
+        self.report(Severity::Warning, FaultKind::Other, at, message.into(), help.into());
     }
 
-    fn report(&mut self, severity: Severity, at: &Position, message: String, help: String) {
+    fn report(
+        &mut self,
+        severity: Severity,
+        kind: FaultKind,
+        at: &Position,
+        message: String,
+        help: String,
+    ) {
         // Errors and warnings are counted apart: a file with many warnings is valid.
-        let (message, help) = match self.count(severity) {
-            0..MOST_FAULTS => (message, help),
+        let (kind, message, help) = match self.count(severity) {
+            0..MOST_FAULTS => (kind, message, help),
             // The last one says that there are more.
             MOST_FAULTS => {
                 let what = if severity == Severity::Error { "faults" } else { "warnings" };
-                (format!("more {what} than are shown"), "fix those above first".to_owned())
+                let message = format!("more {what} than are shown");
+                (FaultKind::Other, message, "fix those above first".to_owned())
             }
             _ => return,
         };
-        self.faults.push(self.mark(at).fault(severity, message, help));
+        self.faults.push(Diagnostic { kind, ..self.mark(at).fault(severity, message, help) });
     }
 
     /// Converts a position to a file name, line and column.
@@ -349,11 +371,11 @@ impl<'f> Reader<'f> {
         }
 
         let message = format!("unknown key `{}`", brief(&entry.key));
-        let help = match nearest(&entry.key, known.iter().copied()) {
-            Some(near) => format!("did you mean `{near}`?"),
-            None => format!("the keys here are {}", listed(known)),
+        let (kind, help) = match nearest(&entry.key, known.iter().copied()) {
+            Some(near) => (FaultKind::MisspeltKey, format!("did you mean `{near}`?")),
+            None => (FaultKind::UnknownKey, format!("the keys here are {}", listed(known))),
         };
-        self.refuse(place, message, help);
+        self.report_word(Severity::Error, kind, place, message, help);
     }
 
     /// A mapping whose keys are chosen by the owner.

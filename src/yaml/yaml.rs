@@ -14,6 +14,8 @@ use std::ops::Range;
 
 use saphyr_parser::{Event, Parser, ScalarStyle, Span};
 
+use crate::diagnostic::FaultKind;
+
 /// Far deeper than any policy.
 const DEEPEST: usize = 24;
 /// Far more than any policy contains, and few enough to stay within 64 MiB.
@@ -88,6 +90,7 @@ impl Node {
 /// A YAML syntax error.
 #[derive(Debug, PartialEq, Eq)]
 pub struct SyntaxError {
+    pub kind: FaultKind,
     pub span: Range<usize>,
     /// The path to the node that contains the error: `policies[0].run`.
     pub path: String,
@@ -243,13 +246,18 @@ impl<'t> Builder<'t> {
         message: impl Into<String>,
         help: impl Into<String>,
     ) {
+        self.record(SyntaxError {
+            kind: FaultKind::Other,
+            span,
+            path,
+            message: message.into(),
+            help: help.into(),
+        });
+    }
+
+    fn record(&mut self, error: SyntaxError) {
         if self.broken.len() < MOST_BROKEN {
-            self.broken.push(SyntaxError {
-                span,
-                path,
-                message: message.into(),
-                help: help.into(),
-            });
+            self.broken.push(error);
         }
     }
 
@@ -558,7 +566,13 @@ impl<'t> Builder<'t> {
             let line = self.text[..*first].matches('\n').count() + 1;
             let message = format!("the key `{}` is given twice", brief(&key));
             let help = format!("keep one of them; the first is in line {line}");
-            return self.refuse_at(path, key_span, message, help);
+            return self.record(SyntaxError {
+                kind: FaultKind::DuplicateKey,
+                span: key_span,
+                path,
+                message,
+                help,
+            });
         }
 
         seen.insert(key.clone(), key_span.start);

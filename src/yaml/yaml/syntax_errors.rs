@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use super::{SyntaxError, brief};
+use crate::diagnostic::FaultKind;
 
 /// Explains the error at `at`, where the parser stopped with its message `info`. `bracket` is the
 /// position of the innermost open bracket. The first explanation that fits is taken.
@@ -40,7 +41,13 @@ fn syntax_error(
     message: impl Into<String>,
     help: impl Into<String>,
 ) -> SyntaxError {
-    SyntaxError { span, path: String::new(), message: message.into(), help: help.into() }
+    SyntaxError {
+        kind: FaultKind::Other,
+        span,
+        path: String::new(),
+        message: message.into(),
+        help: help.into(),
+    }
 }
 
 /// The line that contains `at`, without its end.
