@@ -161,9 +161,9 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
 /// Whether `entry` is a request that says nothing beyond the purpose with which `previous` began its
 /// operation.
 fn repeats_purpose(entry: &EntryView, previous: &EntryView) -> bool {
-    entry.operation.is_some()
+    entry.restates_purpose
+        && previous.kind == EntryKind::Begun
         && entry.operation == previous.operation
-        && previous.sentence.split_once(": ").is_some_and(|(purpose, _)| purpose == entry.sentence)
 }
 
 async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {

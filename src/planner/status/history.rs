@@ -30,6 +30,9 @@ pub struct EntryView {
     /// The entry says only that a request was accepted, or that it is done.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_receipt: bool,
+    /// The entry is a request that says nothing beyond the purpose of its operation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub restates_purpose: bool,
     /// The entry itself, for an interface that needs more than its sentence. It is known only in
     /// the service's process, and so is what the methods derive from it.
     #[serde(skip)]

@@ -226,6 +226,7 @@ mod tests {
                 moved,
                 operation: None,
                 is_receipt: false,
+                restates_purpose: false,
                 source: None,
             };
             assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");

@@ -41,6 +41,7 @@ fn entry(seq: u64) -> EntryView {
         moved: None,
         operation: None,
         is_receipt: false,
+        restates_purpose: false,
         source: None,
     }
 }
