@@ -68,7 +68,7 @@ fn a_failed_backup_names_its_guests_and_says_when_its_log_can_be_read() {
 
 #[test]
 fn a_remedy_that_moves_local_disks_names_the_downtime() {
-    let sent = lines("a-container-keeps-the-usual-voter-from-its-rest", "local_disks: move");
+    let sent = lines("a-local-disk-keeps-a-container-with-a-rule-on-its-host", "local_disks: move");
     assert!(!sent.is_empty());
     assert!(sent.iter().all(|(_, what)| what.contains("is down for that time")), "{sent:?}");
 }
