@@ -124,6 +124,8 @@ fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
     ]
     .concat();
     if !faults.is_empty() {
+        // A broken rule ends the play early, and is then the cause of the other faults.
+        played.kept_its_promises()?;
         return Err(faults.join("\n").into());
     }
     played.claims.add_to_total();

@@ -5,7 +5,7 @@ use std::time::Duration;
 use spot_model::HostName;
 
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Blocker, DesiredState, PlanResult, sender};
+use crate::reasons::{Blocked, DesiredState, PlanResult, blocked, sender};
 
 /// How often PVE's MAC address of a host is read while only its relay can wake it.
 const RELAY_CHECKED_EVERY: Duration = Duration::from_mins(2);
@@ -23,7 +23,9 @@ pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState
     }
 
     match sender::relay_question(ctx, host) {
-        Some(question) if ctx.seen.age(&question).is_none() => Err(Blocker::AwaitingData),
+        Some(question) if ctx.seen.age(&question).is_none() => {
+            blocked!("busy", host, with = "spot checks whether its relay can wake it").temporary()
+        }
         Some(_) | None => Ok(()),
     }
 }
