@@ -582,9 +582,9 @@ fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
         browser.script("document.getElementById('until').value = '2026-12-07'").await;
         // The first press only shows what happens until then.
         browser.click("button.primary").await;
-        browser.until("document.body.innerText.includes('until Mon 7 Dec 00:00')").await;
+        browser.until("document.body.innerText.includes('ends at Mon 7 Dec 00:00')").await;
         browser.click("button.primary").await;
-        browser.until("document.getElementById('facts').innerText.includes('7 Dec 00:00')").await;
+        browser.until("document.getElementById('hosts').innerText.includes('7 Dec 00:00')").await;
     });
 }
 
