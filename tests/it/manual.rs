@@ -16,10 +16,13 @@ use crate::fixture::{run, spot};
 fn pages() -> Vec<(PathBuf, String)> {
     let folders = ["", "docs", "docs/contributing", "docs/reference", "policies"]
         .map(|folder| root().join(folder));
-    let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("a folder"));
-    let paths = entries.map(|entry| entry.expect("an entry").path());
-    let pages = paths.filter(|path| path.extension().is_some_and(|ending| ending == "md"));
-    pages.map(|path| (path.clone(), fs::read_to_string(path).expect("a page"))).collect()
+    folders
+        .iter()
+        .flat_map(|folder| fs::read_dir(folder).expect("a folder"))
+        .map(|entry| entry.expect("an entry").path())
+        .filter(|path| path.extension().is_some_and(|ending| ending == "md"))
+        .map(|path| (path.clone(), fs::read_to_string(path).expect("a page")))
+        .collect()
 }
 
 /// The fenced blocks in `language` between this heading of a page and the next.
@@ -27,8 +30,12 @@ fn blocks_of(page: &str, heading: &str, language: &str) -> Vec<String> {
     let text = fs::read_to_string(root().join(page)).expect("a page");
     let (_, below) = text.split_once(&format!("# {heading}\n")).expect(heading);
     let section = below.split("\n## ").next().unwrap_or(below);
-    let blocks = section.split("```").filter_map(|block| block.strip_prefix(language));
-    blocks.filter_map(|block| block.strip_prefix('\n')).map(str::to_owned).collect()
+
+    section
+        .split("```")
+        .filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n'))
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Whether the page has a heading with this anchor, as GitHub forms it.
@@ -48,6 +55,7 @@ fn every_link_leads_to_a_file_and_a_heading() {
         for link in links.filter(|link| !link.contains("://")) {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
+
             // The site has only what is in `docs`.
             let docs = root().join("docs").canonicalize().expect("a folder");
             let is_on_site =
@@ -59,6 +67,7 @@ fn every_link_leads_to_a_file_and_a_heading() {
             }
         }
     }
+
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
@@ -66,6 +75,7 @@ fn every_link_leads_to_a_file_and_a_heading() {
 fn the_readme_and_the_site_link_to_every_page() {
     let readme = fs::read_to_string(root().join("README.md")).expect("a README");
     let summary = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("a table of contents");
+
     for (page, _) in pages().iter().filter(|(page, _)| !page.ends_with("SUMMARY.md")) {
         let Ok(name) = page.strip_prefix(root().join("docs")) else { continue };
         let name = name.display();
@@ -81,6 +91,7 @@ fn the_example_policies_are_valid() {
         let blocks: Vec<&str> =
             text.split("```").filter_map(|block| block.strip_prefix("yaml\n")).collect();
         assert!(!blocks.is_empty(), "{page} has examples");
+
         for block in blocks {
             let mut policy: Value = serde_yaml::from_str(block).expect(block);
             policy["timezone"] = json!("Europe/Berlin");
@@ -90,6 +101,7 @@ fn the_example_policies_are_valid() {
                     *host = json!({ "tier": tier, "mac": format!("a8:a1:59:00:00:0{number}") });
                 }
             }
+
             let text = serde_yaml::to_string(&policy).expect("it is YAML");
             assert_eq!(policy_of(page, &text).err(), None, "{block}");
         }
@@ -102,6 +114,7 @@ fn the_recipe_for_cron_keeps_the_hours_of_its_crontab() {
     let mut policy: Value = serde_yaml::from_str(&recipe).expect("it is YAML");
     policy["timezone"] = json!("Europe/Berlin");
     policy["hosts"]["host1"] = json!({ "tier": "low" });
+
     let story = json!({
         "home": "reference",
         "hosts": [{ "name": "host2", "state": "off" }],
@@ -116,6 +129,7 @@ fn the_recipe_for_cron_keeps_the_hours_of_its_crontab() {
             { "from": "Fri 23:10", "until": "Sat 17:30", "off": ["host2"], "stopped": [200] },
         ],
     });
+
     assert_story_passes(&serde_yaml::to_string(&story).expect("it is YAML"));
 }
 
@@ -128,6 +142,7 @@ fn assert_story_passes(story: &str) {
     let folder = tempfile::tempdir().expect("a directory");
     let file = folder.path().join("story.yaml");
     fs::write(&file, story).expect("written");
+
     let (code, said) = run(spot().args(["demo", "--story"]).arg(file));
     assert_eq!(code, 0, "{said}");
 }

@@ -62,6 +62,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     if !args.story.is_empty() {
         return stories::play(&args.story, args.json).await;
     }
+
     if args.advise {
         return advice::show(args).await;
     }
@@ -73,14 +74,17 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let initial_entries = home.initial_entries();
     let Home { policy, origin, world, script, days, .. } = home;
     let bundle = origin.bundle();
+
     let start = world.start();
     let (clock, setting_up) = start_clock(start, args.page.is_some());
     let cluster = world.cluster().to_owned();
     let world = world.share(&clock);
+
     let log = args.requests.as_deref().map(simulate::request_log).transpose()?;
     let publications = Publications::default();
     let backend = backend(&policy, &world, &clock, log);
     let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
+
     let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
     let store = journal(folder.as_ref(), &cluster)?;
     let here = script.here.clone();
@@ -105,18 +109,22 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         // This switches the skipping of idle turns on. A page needs a clock that runs evenly.
         publications.get_or_init(|| published.clone());
     }
+
     let (policy_sender, policies) = mpsc::channel(1);
     let commit = policy_name(args).to_owned().into();
     policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
+
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
     let user = User { clock: clock.clone(), mailbox, published: published.clone(), user_events };
     let user_task = user.send_commands(script.commands(days), length, end_sender, setting_up);
     let user_task = tokio::task::spawn_local(user_task);
+
     let stop = wait_for_end(ended, &output_closed, folder.is_some());
     let (_backend, store) = service.run(InboxReceivers::new(submissions, policies), stop).await;
     user_task.abort();
     let refusals = narrating.await??;
+
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let summary = DemoSummary::new(&tally, refusals);
     if args.json {
@@ -129,6 +137,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
             suggest(&console, args)?;
         }
     }
+
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
 }
 
@@ -147,11 +156,13 @@ fn event_format(args: &DemoArgs) -> Format {
 fn start_clock(start: Timestamp, has_page: bool) -> (LeapClock, WorkGuard) {
     let clock = LeapClock::among_sockets(start);
     let setting_up = clock.working();
+
     if has_page {
         tokio::task::spawn_local(clock.clone().leap_at_pace(page::pause));
     } else {
         tokio::task::spawn_local(clock.clone().leap_when_quiet());
     }
+
     (clock, setting_up)
 }
 
@@ -164,6 +175,7 @@ fn new_service(
     bundle: Option<&Bundle>,
 ) -> anyhow::Result<Service<AnyBackend>> {
     store.record(backend.now(), initial_entries).map_err(journal_error)?;
+
     let mut service = Service::new(AnyBackend::new(backend), store, settings);
     if let Some(bundle) = bundle {
         service.set_doors(&bundle.doors());
@@ -214,11 +226,13 @@ fn print_hours(
     let week = hours::week(store.journal(), published)?;
     let untested = hours::kept_on_untested(&week);
     output::line(&hours::bars(console, &week, tally, &played))?;
+
     let length = played.end.duration_since(played.start).unsigned_abs();
     let saved = hours::saved(&published.status.savings, length);
     for line in console.wrapped("", "", &saved).lines() {
         output::line(&console.style(Style::Bold, line))?;
     }
+
     let votes = hours::cost_of_votes(&week, published, origin, length);
     for sentence in hours::untested_wakes(&untested).into_iter().chain(votes) {
         output::line(&console.wrapped("", "", &sentence))?;
@@ -237,6 +251,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
         ("demo --setup", "the setup, as a simulation"),
         ("setup", "the setup of your own cluster"),
     ];
+
     let program = program();
     let rows = commands.map(|(command, what)| vec![format!("  {program} {command}"), what.into()]);
     let title = console.style(Style::Bold, "What to try next");
@@ -273,17 +288,20 @@ impl User {
             if self.is_pointless(&command) {
                 continue;
             }
+
             self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
             if self.mailbox.send(submission).await.is_err() {
                 return;
             }
+
             working = self.clock.sleep_until(after + JUDGED_WITHIN, working).await;
             if let Some(why) = self.refusal_since(at) {
                 self.report(UserEvent::Refused(why));
             }
         }
+
         let working = self.clock.sleep_until(length, working).await;
         // An error means that the service has ended already.
         let _ = end_sender.send(());
@@ -294,16 +312,23 @@ impl User {
     fn is_pointless(&self, command: &Command) -> bool {
         let Command::Down { hosts, .. } = command else { return false };
         let published = self.published.borrow();
-        let mut named = published.status.hosts.iter().filter(|host| hosts.contains(&host.name));
-        named.all(|host| host.state == StateCode::Off)
+        published
+            .status
+            .hosts
+            .iter()
+            .filter(|host| hosts.contains(&host.name))
+            .all(|host| host.state == StateCode::Off)
     }
 
     fn refusal_since(&self, sent: Timestamp) -> Option<String> {
         let published = self.published.borrow();
-        let mut commands = published.status.commands.iter().flatten();
-        let refused = commands
-            .find(|command| command.since >= sent && command.state == CommandState::Refused);
-        refused.map(|command| command.sentence.clone())
+        published
+            .status
+            .commands
+            .iter()
+            .flatten()
+            .find(|command| command.since >= sent && command.state == CommandState::Refused)
+            .map(|command| command.sentence.clone())
     }
 
     fn report(&self, event: UserEvent) {
@@ -323,6 +348,7 @@ fn backend(
     if let Some(log) = log {
         transport = transport.logging(log);
     }
+
     let world = shared.lock().expect("no code panics while it holds the world");
     let mut hosts = BTreeMap::new();
     for name in world.hosts().map(|host| &host.name) {
@@ -333,6 +359,7 @@ fn backend(
     let token = world.first_token().map(|(id, _)| id.to_owned()).unwrap_or_default();
     let standalone = world.is_standalone();
     drop(world);
+
     let waker = MemoryWaker::new(shared.clone());
     let client =
         PveBackend::new(transport, waker, clock.clone(), Endpoints { hosts, prefer, token });

@@ -23,14 +23,16 @@ fn demo(policy: &str, world: Option<&str>) -> String {
         fs::write(folder.path().join("world"), world).expect("written");
         demo.args(["--world", "world"]);
     }
+
     let (code, said) = run(&mut demo);
     assert_eq!(code, 0, "{said}");
     said
 }
 
 fn number_after(text: &str, words: &str) -> f64 {
-    let number = text.split_once(words).and_then(|(_, rest)| rest.split(' ').next()?.parse().ok());
-    number.unwrap_or_else(|| panic!("no number after `{words}`: {text}"))
+    text.split_once(words)
+        .and_then(|(_, rest)| rest.split(' ').next()?.parse().ok())
+        .unwrap_or_else(|| panic!("no number after `{words}`: {text}"))
 }
 
 /// The signs of a host's half hours.
@@ -45,7 +47,9 @@ fn the_command_of_the_three_tiers_shows_both_hosts_asleep() {
     let readme = example("README.md");
     let command =
         readme.lines().find_map(|line| line.strip_prefix("    spot ")).expect("a command");
+
     let (code, said) = run(spot().current_dir(root()).args(command.split(' ')));
+
     assert_eq!(code, 0, "{said}");
     let both = bar(&said, "host2").into_iter().zip(bar(&said, "host3"));
     assert!(both.filter(|signs| *signs == ('·', '·')).count() >= 24, "{said}");
@@ -68,6 +72,7 @@ fn more_votes_and_a_qdevice_save_what_the_demo_says() {
     let more_votes = world.replace("host1, votes: 1", "host1, votes: 3");
     let qdevice = format!("{world}qdevice: {{ algorithm: lms, votes: 2, server: 10.0.0.9 }}\n");
     let outside = format!("{tested}quorum: {{ qnetd: outside }}\n");
+
     for said in [demo(&tested, Some(&more_votes)), demo(&outside, Some(&qdevice))] {
         let more = number_after(&said, " EUR (") - saved;
         assert!(
@@ -82,6 +87,7 @@ fn more_votes_and_a_qdevice_save_what_the_demo_says() {
 fn hours_of_an_untested_wake_are_not_blamed_on_the_vote() {
     let policy = example("default-votes/home.yaml");
     let said = demo(&policy, Some(&example("worlds/default-votes.yaml")));
+
     assert!(
         said.contains("host2 could not sleep, because waking it has not been tested"),
         "{said}"
@@ -96,6 +102,7 @@ fn the_web_ui_of_the_demo_gets_a_past_week_with_savings() {
     let mut demo = spot();
     demo.env("TMPDIR", folder.path()).args(["demo", "--page", "127.0.0.1:0"]);
     let mut demo = Running::start(&mut demo);
+
     let line = demo.says("The page is at ");
     let url = line.split(' ').find(|word| word.starts_with("http://")).expect("an address");
     let json = |args: &[&str]| -> Value {
@@ -110,10 +117,12 @@ fn the_web_ui_of_the_demo_gets_a_past_week_with_savings() {
     // One of two hosts is off most of the time.
     let off = status["savings"]["week"]["asleep_seconds"].as_u64().expect("seconds");
     assert!((140..=168).contains(&(off / 3600)), "{status:#}");
+
     let saved = status["savings"]["total"]["money"].as_f64().expect("money");
     let months = status["energy"]["months"].as_array().expect("months");
     let in_month = months.last().and_then(|sum| sum["saved_money"].as_f64()).expect("a sum");
     assert!(saved > 3.0 && (saved - in_month).abs() < 0.1, "{saved} and {in_month}");
+
     let week = json(&["history", "--week"]);
     let host1 = &week["hosts"][0]["causes"][0];
     assert!(host1["seconds"].as_u64().is_some_and(|on| on > 167 * 3600), "{week:#}");

@@ -22,11 +22,13 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let world = spot_sim::World::read(&text).map_err(anyhow::Error::msg)?;
     let policy = args.policies.as_deref().map(check::load_policy).transpose()?;
     let files = args.policies.as_deref().map(|path| read_folder(path).files).unwrap_or_default();
+
     output::remark("This is `spot advise` on a simulated cluster with a month of history.");
     let is_answered = args.world.is_none() && policy.is_none();
     if is_answered {
         output::remark("Its simulated owner has answered the questions already.");
     }
+
     let always_on = world.hosts().find(|host| host.always_on).map(|host| host.name.clone());
     let setting = Setting {
         here: always_on.map_or(Here::Outside, Here::Host),
@@ -37,6 +39,7 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let findings = reading::read_simulated(world, policy.as_ref(), &progress_of_reading()).await;
     let findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     let home = Home::new(findings, &files, setting).map_err(anyhow::Error::msg)?;
+
     let occasion = Occasion {
         is_starter: false,
         price: Some(super::page::price()),
@@ -46,9 +49,13 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
         config_file: None,
         yes: is_answered,
     };
+
     let choices: &[&str] = if is_answered { &CHOICES } else { &[] };
-    let choices = choices.iter().map(|choice| choice.parse());
-    let choose = choices.collect::<Result<_, String>>().map_err(anyhow::Error::msg)?;
+    let choose = choices
+        .iter()
+        .map(|choice| choice.parse())
+        .collect::<Result<_, String>>()
+        .map_err(anyhow::Error::msg)?;
     let answers = AdviseAnswers { choose, ..AdviseAnswers::default() };
     let args =
         AdviseArgs { answers, look: OutputArgs { json: args.json }, ..AdviseArgs::default() };

@@ -56,6 +56,7 @@ impl Home {
             (None, Some(path)) => (simulate::read_text(path)?, Origin::WorldFile),
             (None, None) => (built_in_world(&policy)?, Origin::BuiltIn),
         };
+
         let mut home = Home::new(policy, origin, world_text, days)?;
         if args.policies.is_some() {
             warn_of_unused_rules(&home.policy, &home.world);
@@ -79,6 +80,7 @@ impl Home {
             // With a bundle, no commands are added to those in its journal.
             script = script.without_people(bundle.here());
         }
+
         world.add_script(script.cluster_events()?);
         Ok(Home { policy, origin, world_text, world, script, days })
     }
@@ -157,9 +159,13 @@ fn warn_of_unused_rules(policy: &Policy, world: &World) {
         })?;
         Some(policy.rule_number(rule))
     };
+
     let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
-    let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
-    let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
+    let unused: Vec<_> = (0..policy.guest_rules().len())
+        .filter(|number| !used.contains(number))
+        .map(|number| format!("guests[{number}]"))
+        .collect();
+
     if !unused.is_empty() {
         let rules = list(&unused);
         output::remark(&format!(

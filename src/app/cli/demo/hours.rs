@@ -30,6 +30,7 @@ pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {
     let kinds = EntryKind::OF_TIMELINE;
     let filter = HistoryFilter { since: Some(since), kinds, ..HistoryFilter::default() };
     let entries = journal.history(&filter).map_err(crate::connect::journal_error)?;
+
     let past = ClusterHistory::of(since, entries.iter().map(|stored| (stored.at, &stored.entry)));
     Ok(Week::of(published, &past.on_times, None))
 }
@@ -37,16 +38,20 @@ pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {
 /// The hosts that could not sleep because waking them has not been tested.
 pub fn kept_on_untested(week: &Week) -> Vec<HostName> {
     let is_untested = |cause: &CauseTotal| cause.code == BlockCode::Unproven.as_str();
-    let untested = week.hosts.iter().filter(|hours| hours.causes.iter().any(is_untested));
-    untested.map(|hours| hours.host.clone()).collect()
+    week.hosts
+        .iter()
+        .filter(|hours| hours.causes.iter().any(is_untested))
+        .map(|hours| hours.host.clone())
+        .collect()
 }
 
 /// The bars of the last day that was `played`. The hours beside them are those of the whole demo.
 pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timestamp>) -> String {
     let Range { start, end } = *played;
     let from = start.max(end - CELL * CELLS);
-    let cells = (0..CELLS).map(|nth| from + CELL * nth).take_while(|cell| *cell + CELL / 2 < end);
-    let cells = Vec::from_iter(cells);
+    let cells: Vec<_> =
+        (0..CELLS).map(|nth| from + CELL * nth).take_while(|cell| *cell + CELL / 2 < end).collect();
+
     let name = |hours: &HostWeek| escaped(hours.host.as_str());
     let width = week.hosts.iter().map(|hours| display_width(&name(hours))).max().unwrap_or(0);
     let title = if from > start {
@@ -54,15 +59,16 @@ pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timest
     } else {
         "Hours on"
     };
+
     let mut axis = String::new();
     for cell in cells.iter().step_by(CELLS_PER_LABEL) {
         axis += &format!("{:CELLS_PER_LABEL$}", console.local(*cell).strftime("%H:%M").to_string());
     }
+
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
     out += &format!("  {:width$}  {}\n", "", console.style(Style::Dim, axis.trim_end()));
     for hours in &week.hosts {
-        let signs = cells.iter().map(|cell| sign(hours, *cell + CELL / 2));
-        let bar = String::from_iter(signs);
+        let bar: String = cells.iter().map(|cell| sign(hours, *cell + CELL / 2)).collect();
         let on = Duration::from_secs(tally.awake_seconds(&hours.host)).as_secs_f64() / 3600.0;
         out += &format!("  {:width$}  {bar}  {on:4.1} h\n", name(hours));
     }
@@ -89,6 +95,7 @@ pub fn saved(savings: &Savings, length: Duration) -> String {
     else {
         return format!("{off}. With `watts:` in the policy, spot also counts energy and money.");
     };
+
     let saved =
         format!("{off} and saved {:.2} kWh, or {:.2} {currency}", kwh.number(), money.number());
     match a_year(money.number(), currency, length) {
@@ -135,11 +142,13 @@ pub fn cost_of_votes(
         if on < 1.0 {
             continue;
         }
+
         voters.push(escaped(host.host.as_str()));
         hours += on;
         let watts = published.policy.as_ref()?.host(&host.host)?.watts.figures;
         kwh = kwh.zip(watts).map(|(kwh, watts)| kwh + on * (watts.idle - watts.off) / 1000.0);
     }
+
     let (were, their) = match voters.len() {
         0 => return None,
         1 => ("was", "its vote"),
@@ -151,12 +160,14 @@ pub fn cost_of_votes(
         "{} {were} on for {hours:.1} h{period} only because the cluster needed {their}.",
         list(&voters)
     );
+
     let amount = kwh.map_or("these hours".to_owned(), |kwh| {
         let price = page::price();
         let money = kwh * f64::from(page::PRICE_MILLIONTHS) / 1e6;
         let saving = a_year(money, &price.currency, counted);
         format!("another {}", saving.unwrap_or_else(|| format!("{kwh:.2} kWh")))
     });
+
     // Which remedies are safe depends on storages and HA. Both suit the built-in cluster.
     Some(match origin {
         Origin::BuiltIn => {

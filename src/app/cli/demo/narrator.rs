@@ -148,13 +148,15 @@ impl Narrator {
         if self.printer.format == Format::Json {
             return Ok(());
         }
+
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
-        let rules = Vec::from_iter(policy.rules().iter().map(|rule| escaped(&rule.name)));
+        let rules: Vec<_> = policy.rules().iter().map(|rule| escaped(&rule.name)).collect();
         let policies = match rules.as_slice() {
             [] => "no policies".to_owned(),
             [rule] => format!("the policy {rule}"),
             rules => format!("the policies {}", list(rules)),
         };
+
         let text = format!(
             "{days} of the real service on a simulated cluster, with {policies}. {}",
             self.first_state()
@@ -168,8 +170,12 @@ impl Narrator {
 
     fn first_state(&self) -> String {
         let world = self.world.lock().expect("no code panics while it holds the world");
-        let off = world.hosts().filter(|host| !host.phase.in_cluster());
-        let off = Vec::from_iter(off.map(|host| escaped(host.name.as_str())));
+        let off: Vec<_> = world
+            .hosts()
+            .filter(|host| !host.phase.in_cluster())
+            .map(|host| escaped(host.name.as_str()))
+            .collect();
+
         let off = match off.as_slice() {
             [] => "all hosts are on".to_owned(),
             [host] => format!("{host} is off"),
@@ -193,6 +199,7 @@ impl Narrator {
 
     async fn listen(&mut self, entries: &mut broadcast::Receiver<EntryView>) -> anyhow::Result<()> {
         self.refresh_guest_names();
+
         let mut delay = PROGRESS_LINE_DELAY;
         loop {
             let Ok(received) = tokio::time::timeout(delay, entries.recv()).await else {
@@ -201,6 +208,7 @@ impl Narrator {
                 delay *= 2;
                 continue;
             };
+
             delay = PROGRESS_LINE_DELAY;
             match received {
                 Ok(entry) => {
@@ -243,11 +251,13 @@ impl Narrator {
             let is_due = |event: &&LoggedEvent| until.is_none_or(|until| event.at < until);
             world.log()[self.narrated..].iter().take_while(is_due).cloned().collect()
         };
+
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.
         if self.printer.format != Format::Json && events.iter().any(|event| event.who == OWNER) {
             self.refresh_guest_names();
         }
+
         for LoggedEvent { at, who, what } in &events {
             self.narrated += 1;
             self.printer.event(*at, who, what, None)?;
@@ -259,6 +269,7 @@ impl Narrator {
         while let Ok(event) = self.user_events.try_recv() {
             self.waiting.push_back(event);
         }
+
         while let Some((at, event)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
             self.has_typed = matches!(event, UserEvent::Typed(_));
             if matches!(event, UserEvent::Refused(_)) {
@@ -274,6 +285,7 @@ impl Narrator {
             self.refusals += 1;
         }
         self.print_user_events_until(entry.at)?;
+
         let repeats_command =
             entry.kind == EntryKind::LeaseGranted && std::mem::take(&mut self.has_typed);
         let is_first_observation = entry.at < self.first_observation_ends
@@ -281,6 +293,7 @@ impl Narrator {
         if (is_first_observation || repeats_command) && self.printer.is_brief() {
             return Ok(());
         }
+
         let mut shown = entry.clone();
         if let Some(source) = &entry.source
             && self.printer.is_brief()
@@ -313,6 +326,7 @@ impl EventPrinter {
             return true;
         }
         let Some(entry) = entry else { return who == OWNER };
+
         // The start of a wake or a drain is printed, because it says why. Of other operations
         // only the outcome is printed.
         if matches!(entry.begun_move(), Some(Move::Wake(_) | Move::Drain(_))) {
@@ -341,12 +355,14 @@ impl EventPrinter {
         if self.format == Format::Json {
             return output::json_line(&DemoEvent::new(at, who, what, entry));
         }
+
         if let Some(Entry::Progress { event: OperationEvent::Intended { request, .. }, .. }) =
             entry.and_then(|entry| entry.source.as_deref())
             && let Request::Migrate { guest, how, .. } = request
         {
             self.migrations.insert(*guest, *how);
         }
+
         if !self.is_shown(who, entry) || entry.is_some_and(|entry| self.repeats_packets(entry)) {
             return Ok(());
         }
@@ -356,6 +372,7 @@ impl EventPrinter {
         {
             return self.note_move(at, guest, route);
         }
+
         self.print_moves()?;
         let style = match entry.map(|entry| &entry.kind) {
             None => Some(Style::Dim),
@@ -397,6 +414,7 @@ impl EventPrinter {
             moves.guests.push(guest);
             return Ok(());
         }
+
         self.print_moves()?;
         self.moves = Some(Moves { last_at: at, route: route.clone(), how, guests: vec![guest] });
         Ok(())
@@ -406,6 +424,7 @@ impl EventPrinter {
         let Some(Moves { last_at, route: [from, to], how, guests }) = self.moves.take() else {
             return Ok(());
         };
+
         let noun = if guests.len() == 1 { "guest" } else { "guests" };
         let names = list(guests.into_iter().map(|guest| self.console.guest(guest)));
         let how = match how {
@@ -431,6 +450,7 @@ impl EventPrinter {
             let date = local.strftime("%A, %-d %B %Y").to_string();
             output::line(&format!("\n{}", self.console.style(Style::Bold, &date)))?;
         }
+
         let time = local
             .strftime(if self.format == Format::FullLog { "%H:%M:%S" } else { "%H:%M" })
             .to_string();

@@ -54,6 +54,7 @@ impl<B: Backend> SkippingBackend<B> {
             self.last_activity.set(began.monotonic);
             return None;
         }
+
         let due = published.plan.revisit_at.map(|due| due.duration_since(began.civil));
         Some(due.map_or(STRIDE, |due| Duration::try_from(due).unwrap_or_default().min(STRIDE)))
     }
@@ -81,6 +82,7 @@ impl<B: Backend> Backend for SkippingBackend<B> {
         let began = self.now();
         let longest = self.longest_wait(began);
         self.inner.wait_until(at).await;
+
         let Some(longest) = longest else { return };
         let mut step_began = began;
         // A step that is shorter than `IDLE_WAIT` means that the service waits for something

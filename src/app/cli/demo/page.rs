@@ -57,20 +57,21 @@ impl JournalFolder {
     pub fn new() -> anyhow::Result<JournalFolder> {
         let temp_dir = std::env::temp_dir();
         let name = format!("spot-demo-{}", std::process::id());
+
         let mut folder = temp_dir.join(&name);
         for attempt in 1.. {
             match std::fs::DirBuilder::new().mode(0o700).create(&folder) {
                 Ok(()) => break,
                 // The folder belongs to another program, or to a killed demo with the same process
                 // id.
-                Err(fault)
-                    if fault.kind() == ErrorKind::AlreadyExists && attempt < FOLDER_ATTEMPTS =>
+                Err(error)
+                    if error.kind() == ErrorKind::AlreadyExists && attempt < FOLDER_ATTEMPTS =>
                 {
                     folder = temp_dir.join(format!("{name}-{attempt}"));
                 }
-                Err(fault) => {
+                Err(error) => {
                     let place = folder.display();
-                    anyhow::bail!("cannot make {place} for the journal: {fault}");
+                    anyhow::bail!("cannot make {place} for the journal: {error}");
                 }
             }
         }
@@ -101,12 +102,14 @@ pub async fn open<S: Backend>(
     let listener = web::bind(listen)
         .await
         .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
+
     let journal_for_search = folder.journal();
     let journal_for_past = folder.journal();
     let published = past_week::added_to(service.published(), past_week.clone());
     let past = move |from| {
-        let history = past_week.borrow().history(&journal_for_past, from);
-        history
+        past_week
+            .borrow()
+            .history(&journal_for_past, from)
             .map_err(|error| ServiceTrouble { sentence: error.sentence(), remedy: error.remedy() })
     };
     let feed = ServiceFeed {
@@ -116,6 +119,7 @@ pub async fn open<S: Backend>(
         past: Arc::new(past),
         process_counters: Arc::new(ProcessCounters::default),
     };
+
     let api = api(folder, service, &feed);
     let settings = web::WebSettings {
         password: Some(Secret::new(PASSWORD)),
@@ -124,6 +128,7 @@ pub async fn open<S: Backend>(
         proxies: Vec::new(),
         zone: zone.clone(),
     };
+
     let place = web::url_of(listener.local_addr()?);
     output::remark(&format!(
         "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons). Its \
@@ -134,6 +139,7 @@ pub async fn open<S: Backend>(
         "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={PASSWORD} \
          {program} history --week"
     ));
+
     Ok(Web::new(feed, settings).with_api(api).serve(listener))
 }
 
@@ -154,9 +160,11 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
         restart_check: Arc::new(|| None),
         admin: mpsc::channel(1).0,
     };
+
     let token = web::ApiToken { secret: Secret::new(PASSWORD), read_only: false };
     let tokens = web::ApiTokens::default();
     tokens.replace(BTreeMap::from([("demo".to_owned(), token)]));
+
     let parsers = web::ValueParsers {
         time: parse::time,
         booking: parse::booking,
@@ -170,6 +178,7 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
 /// sender of the service's channel in its hands would keep that open, and the demo would never end.
 fn relayed(mut incoming: broadcast::Receiver<EntryView>) -> broadcast::Sender<EntryView> {
     const ENTRIES_AT_MOST: usize = 1024;
+
     let relay = broadcast::Sender::new(ENTRIES_AT_MOST);
     let outgoing = relay.clone();
     tokio::task::spawn_local(async move {

@@ -60,9 +60,11 @@ pub fn start(home: &Home) -> anyhow::Result<watch::Receiver<PastWeek>> {
         Origin::WorldFile => Origin::WorldFile,
         Origin::Bundle(_) => return Ok(week),
     };
+
     let mut world: Value = serde_yaml::from_str(&home.world_text)?;
     world["start"] = home.world.start().checked_sub(WEEK)?.to_string().into();
     let earlier = Home::new(home.policy.clone(), origin, world.to_string(), DAYS)?;
+
     std::thread::Builder::new().name("past week".into()).spawn(move || {
         simulate(earlier, sender);
         output::remark("The past week and its savings are now complete in the web UI.");
@@ -87,6 +89,7 @@ pub fn scenario(home: Home) -> Scenario {
         let event = ScenarioEvent::Command { ask: command, by, confirmed: true };
         (at.duration_since(start).unsigned_abs(), event)
     });
+
     Scenario {
         name: "demo".into(),
         events: commands.collect(),
@@ -138,11 +141,16 @@ impl Hooks for Recorder {
 
 impl PastWeek {
     fn record(&mut self, turn: &CompletedTurn<'_>) {
-        let entries = turn.report.entries.iter();
-        self.entries.extend(entries.map(|stored| (stored.at, stored.entry.clone())));
+        self.entries
+            .extend(turn.report.entries.iter().map(|stored| (stored.at, stored.entry.clone())));
+
         let status = turn.report.status();
-        let hosts = status.hosts.iter().map(|host| (Some(host.name.clone()), host.savings.total));
-        let hosts = hosts.chain([(None, status.savings.total)]).collect();
+        let hosts = status
+            .hosts
+            .iter()
+            .map(|host| (Some(host.name.clone()), host.savings.total))
+            .chain([(None, status.savings.total)])
+            .collect();
         self.totals.push(Totals { at: status.at, hosts });
         self.months.clone_from(&status.energy.months);
     }
@@ -152,6 +160,7 @@ impl PastWeek {
         let kinds = EntryKind::OF_TIMELINE;
         let filter = HistoryFilter { since: Some(from), kinds, ..HistoryFilter::default() };
         let live = Journal::read_only(journal)?.history(&filter)?;
+
         let past =
             self.entries.iter().filter(|(at, _)| *at >= from).map(|(at, entry)| (*at, entry));
         let live = live.iter().map(|stored| (stored.at, &stored.entry));
@@ -172,9 +181,14 @@ impl PastWeek {
         let of_host = |totals: &Totals| totals.hosts.get(&host).copied().unwrap_or_default();
         let total = of_host(last);
         let total_before = |length: Duration| {
-            let totals = self.totals.iter().rev().find(|totals| totals.at + length <= now);
-            totals.map(of_host).unwrap_or_default()
+            self.totals
+                .iter()
+                .rev()
+                .find(|totals| totals.at + length <= now)
+                .map(of_host)
+                .unwrap_or_default()
         };
+
         add_difference(&mut savings.day, total, total_before(DAY));
         add_difference(&mut savings.week, total, total_before(WEEK));
         add_difference(&mut savings.total, total, PeriodSavings::default());
@@ -194,6 +208,7 @@ impl PastWeek {
             sum.saved_money = Some(cost(sum.saved_kwh));
             energy.months.push(sum);
         }
+
         // The newest month comes first, and in each month the sum comes after the hosts.
         let place = |row: &MonthView| (row.host.is_none(), row.host.clone());
         energy.months.sort_by(|a, b| b.month.cmp(&a.month).then_with(|| place(a).cmp(&place(b))));
@@ -203,10 +218,10 @@ impl PastWeek {
 /// Adds to `period` what was saved between the totals `earlier` and `later`.
 fn add_difference(period: &mut PeriodSavings, later: PeriodSavings, earlier: PeriodSavings) {
     let sum = |live: Option<u64>, later: Option<u64>, earlier: Option<u64>| {
-        let added = later.map(|later| later.saturating_sub(earlier.unwrap_or(0)));
-        added.map(|added| live.unwrap_or(0) + added).or(live)
+        later.map(|later| live.unwrap_or(0) + later.saturating_sub(earlier.unwrap_or(0))).or(live)
     };
     let watt_hours = |savings: &PeriodSavings| savings.kwh.map(|kwh| kwh.0);
+
     period.asleep_seconds =
         sum(period.asleep_seconds, later.asleep_seconds, earlier.asleep_seconds);
     period.kwh = sum(watt_hours(period), watt_hours(&later), watt_hours(&earlier)).map(Thousandths);
@@ -230,6 +245,7 @@ pub fn added_to(
                 changed = live.changed() => if changed.is_err() { return },
                 Ok(()) = week.changed() => {}
             }
+
             let mut published = Published::clone(&live.borrow_and_update());
             week.borrow_and_update().add_to(&mut published.status);
             sender.send_replace(Arc::new(published));
@@ -258,7 +274,9 @@ mod tests {
         let live = saved(1, 100);
         let since = Some(began + WEEK);
         let mut savings = Savings { since, day: live, week: live, total: live, currency: None };
+
         week.add_savings(&mut savings, None, began + DAY * 9);
+
         assert_eq!(savings.since, Some(began));
         assert_eq!([savings.day, savings.week], [live, saved(51, 5_100)]);
         assert_eq!(savings.total, saved(71, 7_100));

@@ -53,12 +53,22 @@ pub struct Script {
 impl Script {
     pub fn new(policy: &Policy, world: &World) -> Script {
         let of_tier = |tier: Tier| {
-            let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
-            hosts.map(|(name, _)| name).find(|name| world.host(name).is_some()).cloned()
+            policy
+                .hosts()
+                .iter()
+                .filter(|(_, host)| host.tier == tier)
+                .map(|(name, _)| name)
+                .find(|name| world.host(name).is_some())
+                .cloned()
         };
-        let windows = policy.rules().iter().flat_map(|rule| &rule.run);
-        let zone = windows.map(|window| window.zone()).min_by_key(|zone| zone.iana_name());
+        let zone = policy
+            .rules()
+            .iter()
+            .flat_map(|rule| &rule.run)
+            .map(|window| window.zone())
+            .min_by_key(|zone| zone.iana_name());
         let mut may_sleep = [Tier::High, Tier::Medium].into_iter().filter_map(of_tier);
+
         Script {
             strongest: may_sleep.next(),
             voter: may_sleep.next(),
@@ -84,6 +94,7 @@ impl Script {
     pub fn cluster_events(&self) -> anyhow::Result<Vec<Scripted>> {
         let at = self.up(0).and(self.on_day(0, BACKUP_AT));
         let (Some(host), Some(at)) = (&self.strongest, at) else { return Ok(Vec::new()) };
+
         let backup = serde_json::json!({ "host": host, "kind": "vzdump", "for": BACKUP_LASTS });
         Ok(serde_json::from_value(serde_json::json!([{ "at": at, "task": backup }]))?)
     }
@@ -91,8 +102,11 @@ impl Script {
     /// The commands of the first `days` days, in order of time.
     pub fn commands(&self, days: u16) -> Vec<UserCommand> {
         let end = self.start + DAY * u32::from(days);
-        let all = (0..=days).filter_map(|day| self.up(day)).chain(self.down());
-        let mut commands = Vec::from_iter(all.filter(|command| command.at < end));
+        let mut commands: Vec<_> = (0..=days)
+            .filter_map(|day| self.up(day))
+            .chain(self.down())
+            .filter(|command| command.at < end)
+            .collect();
         commands.sort_by_key(|command| command.at);
         commands
     }
@@ -100,6 +114,7 @@ impl Script {
     fn up(&self, day: u16) -> Option<UserCommand> {
         let host = self.strongest.as_ref()?;
         let (time, hours) = REQUESTS[usize::from(day) % REQUESTS.len()]?;
+
         let command = Command::Up {
             from: None,
             hosts: vec![host.clone()],
@@ -115,6 +130,7 @@ impl Script {
 
     fn down(&self) -> Option<UserCommand> {
         let host = self.voter.as_ref()?;
+
         let hosts = vec![host.clone()];
         let command = Command::Down {
             hosts,

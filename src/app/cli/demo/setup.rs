@@ -76,6 +76,7 @@ pub async fn play(yes: bool) -> anyhow::Result<Exit> {
     let leftovers = Arc::new(Mutex::new(Leftovers { service: None, folder: Some(folder) }));
     let at_interrupt = leftovers.clone();
     setup::on_interrupt(move || locked(&at_interrupt).remove())?;
+
     let played = play_in(config, leftovers.clone(), yes).await;
     locked(&leftovers).remove();
     match played {
@@ -94,20 +95,30 @@ async fn play_in(
     let world =
         format!("start: {now:.0}\ntimezone: {}\n{WORLD}", zone.iana_name().unwrap_or("UTC"));
     let world = World::read(&world).map_err(anyhow::Error::msg)?;
-    let node = world.hosts().find(|host| host.always_on).context("one host is always on")?;
-    let node = node.name.clone();
+    let node = world
+        .hosts()
+        .find(|host| host.always_on)
+        .map(|host| host.name.clone())
+        .context("one host is always on")?;
+
     let clock = ScaledClock::new(world.start(), SPEED).map_err(anyhow::Error::msg)?;
     let world = Arc::new(Mutex::new(world));
     let (access, certificates) = serve_in_background(world.clone(), clock)?;
-    let url = access.hosts.iter().find(|(host, _)| *host == node.as_str());
-    let url = url.context("every host is served")?.1.clone();
+    let url = access
+        .hosts
+        .iter()
+        .find(|(host, _)| *host == node.as_str())
+        .map(|(_, url)| url.clone())
+        .context("every host is served")?;
     let certificate = certificates.get(&node).context("every host has a certificate")?.clone();
+
     output::remark(&format!(
         "This is `spot setup` on a simulated cluster, whose time runs {SPEED} times as fast. Its \
          commands are simulated too, so nothing on this machine is changed. In another terminal \
          you can try `spot --config {} status`.",
         config.display()
     ));
+
     let host = SimulatedHost {
         world,
         clock,
@@ -118,6 +129,7 @@ async fn play_in(
         access: Mutex::default(),
         leftovers,
     };
+
     let args = SetupArgs { access, ..SetupArgs::default() };
     loop {
         let exit = setup::run(&host, &host.config, &args, yes).await?;
@@ -133,6 +145,7 @@ async fn play_in(
 fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> {
     const END_DEMO: usize = 0;
     const CHANGE_VOTES: usize = 2;
+
     let spot = format!("spot --config {}", host.config.display());
     let question = format!(
         "\nThe simulated cluster and the web UI run until the demo ends. Policies in git are \
@@ -142,6 +155,7 @@ fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> 
     if !host.has_raised_votes() {
         choices.push(format!("I have changed the votes ({RAISED_VOTES} for {})", host.node));
     }
+
     loop {
         let choice = Prompter::new(yes).menu(&question, &choices, END_DEMO)?;
         if choice != CHANGE_VOTES {
@@ -167,8 +181,8 @@ fn serve_in_background(
     let (sender, receiver) = std::sync::mpsc::channel();
     std::thread::spawn(move || {
         let served = crate::cli::block_on(async {
-            let server = serve(world, LOOPBACK, LOOPBACK, clock, None).await;
-            let server = server.map_err(anyhow::Error::msg)?;
+            let server =
+                serve(world, LOOPBACK, LOOPBACK, clock, None).await.map_err(anyhow::Error::msg)?;
             let access = AccessArgs {
                 hosts: server
                     .urls
@@ -179,6 +193,7 @@ fn serve_in_background(
                 clock: Some("trust".into()),
                 ..AccessArgs::default()
             };
+
             sender.send(Ok((access, server.fingerprints.clone()))).ok();
             std::future::pending::<anyhow::Result<()>>().await
         });
@@ -186,6 +201,7 @@ fn serve_in_background(
             sender.send(Err(why)).ok();
         }
     });
+
     receiver.recv()?
 }
 
@@ -213,7 +229,8 @@ impl LocalSystem for SimulatedHost {
     }
 
     async fn run(&self, command: &ShownCommand) -> Result<String, String> {
-        match &Vec::from_iter(command.0.iter().map(String::as_str))[..] {
+        let words: Vec<_> = command.0.iter().map(String::as_str).collect();
+        match words.as_slice() {
             ["pveum", arguments @ ..] => self.pveum(arguments),
             ["systemctl", "daemon-reload"] => Ok(String::new()),
             ["systemctl", verb, ..] => {
@@ -272,6 +289,7 @@ impl SimulatedHost {
             }
             _ => return Err("the demo's pveum has no such command".into()),
         }
+
         let privileges = |role_names: &BTreeSet<String>| -> Vec<String> {
             role_names
                 .iter()
@@ -298,6 +316,7 @@ impl SimulatedHost {
             kill(process, Signal::SIGTERM)?;
             running.wait()?;
         }
+
         let clock = format!("{}@{SPEED}", self.clock.now().civil);
         let mut command = Command::new(std::env::current_exe()?);
         command.arg("--config").arg(&self.config).args(["run", "--clock", &clock]);
@@ -328,11 +347,14 @@ mod tests {
             leftovers: Arc::new(Mutex::new(Leftovers { service: None, folder: None })),
         };
         assert!(host.are_all_hosts_up() && !host.has_raised_votes());
+
         host.raise_votes();
         locked(&host.world).advance_to(host.clock.now().civil + Duration::from_secs(60));
+
         assert!(host.has_raised_votes());
         let world = locked(&host.world);
-        let totals = world.hosts().map(|member| world.view(&member.name).map(|view| view.total));
-        assert_eq!(Vec::from_iter(totals), [Some(5); 3]);
+        let totals: Vec<_> =
+            world.hosts().map(|member| world.view(&member.name).map(|view| view.total)).collect();
+        assert_eq!(totals, [Some(5); 3]);
     }
 }

@@ -62,17 +62,18 @@ struct StoryTotals {
 
 pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
     let files = files(named)?;
+
     let mut totals = StoryTotals { passed: 0, failed: 0 };
     for path in &files {
         let passed = match read(path)? {
             Ok(story) => {
-                let record = spot_story::record(&story).await;
-                let verdicts = spot_story::judge(&story, &record);
+                let recording = spot_story::record(&story).await;
+                let verdicts = spot_story::judge(&story, &recording);
                 let with_events = files.len() == 1;
                 if json {
-                    print_json(&story, &record, &verdicts, with_events)?
+                    print_json(&story, &recording, &verdicts, with_events)?
                 } else {
-                    print(&story, &record, &verdicts, with_events)?
+                    print(&story, &recording, &verdicts, with_events)?
                 }
                 verdicts.iter().all(|verdict| verdict.mismatches.is_empty())
             }
@@ -81,12 +82,14 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
                 false
             }
         };
+
         if passed {
             totals.passed += 1;
         } else {
             totals.failed += 1;
         }
     }
+
     if json {
         output::json_line(&totals)?
     } else {
@@ -119,6 +122,7 @@ fn files(named: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
             files.push(path.clone());
             continue;
         }
+
         let entries = std::fs::read_dir(path).with_context(|| format!("cannot list {shown}"))?;
         let mut found = Vec::new();
         for entry in entries {
@@ -127,6 +131,7 @@ fn files(named: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
                 found.push(path);
             }
         }
+
         anyhow::ensure!(!found.is_empty(), "{shown} holds no story: its files end in .yaml");
         found.sort();
         files.extend(found);
@@ -143,6 +148,7 @@ fn read(path: &Path) -> anyhow::Result<Result<Story, String>> {
         Ok(bundle) => Ok(bundle.into_home()),
         Err(why) => Err(format!("{why:#}")),
     };
+
     let reading = Story::read(&file, &bundles);
     let faults = text::render(&reading.faults, &[file]);
     Ok(match reading.story {
@@ -158,26 +164,34 @@ fn read(path: &Path) -> anyhow::Result<Result<Story, String>> {
 
 fn print(
     story: &Story,
-    record: &Recording,
+    recording: &Recording,
     verdicts: &[Verdict],
     with_events: bool,
 ) -> anyhow::Result<()> {
     let begins = story.times.begins;
     let console = Console::stdout(begins).in_zone(story.times.zone.clone());
+
     if with_events {
         for line in &story.head {
             output::line(&escaped(line))?;
         }
+
         let mut printer = EventPrinter::new(console.clone(), Format::FullLog);
-        for line in &record.lines {
+        for line in &recording.lines {
             printer.event(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
         }
-        let entries = record.lines.iter().flat_map(|line| &line.entry);
-        let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
-        let summary = DemoSummary::new(&record.tally, u32::try_from(refused.count())?);
+
+        let refusals = recording
+            .lines
+            .iter()
+            .flat_map(|line| &line.entry)
+            .filter(|entry| entry.kind == EntryKind::Refused)
+            .count();
+        let summary = DemoSummary::new(&recording.tally, u32::try_from(refusals)?);
         summary.print(&console, story.lasts.try_into()?)?;
         output::line("")?;
     }
+
     output::line(&console.style(Style::Bold, &story.name))?;
     for Verdict { expected, mismatches } in verdicts {
         let expected = escaped(expected);
@@ -194,7 +208,7 @@ fn print(
 
 fn print_json(
     story: &Story,
-    record: &Recording,
+    recording: &Recording,
     verdicts: &[Verdict],
     with_events: bool,
 ) -> anyhow::Result<()> {
@@ -203,13 +217,15 @@ fn print_json(
         holds: mismatches.is_empty(),
         but: mismatches,
     });
+
     let mut events = Vec::new();
     if with_events {
-        for line in &record.lines {
+        for line in &recording.lines {
             let at = story.times.begins + line.at;
             events.push(DemoEvent::new(at, &line.who, &line.what, line.entry.as_ref()));
         }
     }
+
     output::json_line(&StoryReport {
         story: &story.name,
         passed: verdicts.iter().all(|verdict| verdict.mismatches.is_empty()),

@@ -75,6 +75,7 @@ impl DemoSummary {
         output::line(&format!(
             "Wakes: {wakes}, power-offs: {power_offs}, migrations: {migrations}"
         ))?;
+
         let mut counts = format!(
             "Guests lost: {guests_lost}, without quorum: {} s",
             self.seconds_without_quorum
@@ -83,6 +84,7 @@ impl DemoSummary {
             counts += &format!(", harm by injected faults: {}", self.bad_luck);
         }
         output::line(&console.wrapped("", "", &counts))?;
+
         Ok(output::raw(self.verdict(console, "Result: ").as_bytes())?)
     }
 
@@ -91,14 +93,17 @@ impl DemoSummary {
         if self.all_rules_held() {
             return format!("{prefix}{}\n", console.style(Style::Green, "all safety rules held"));
         }
-        let line = |rule| format!("  {}\n", console.style(Style::Red, &format!("broken: {rule}")));
-        self.promises_broken.iter().map(line).collect()
+
+        self.promises_broken
+            .iter()
+            .map(|rule| format!("  {}\n", console.style(Style::Red, &format!("broken: {rule}"))))
+            .collect()
     }
 
     /// All counts as a table.
     pub fn print(&self, console: &Console, length: SignedDuration) -> anyhow::Result<()> {
-        let awake = |(host, hours): (&HostName, &f64)| format!("{host} {hours:.1} h");
-        let awake: Vec<String> = self.awake_hours.iter().map(awake).collect();
+        let awake: Vec<_> =
+            self.awake_hours.iter().map(|(host, hours)| format!("{host} {hours:.1} h")).collect();
         let rows = [
             ("wakes", self.wakes.to_string()),
             ("power-offs", self.power_offs.to_string()),
@@ -111,6 +116,7 @@ impl DemoSummary {
         ];
         let rows: Vec<Vec<String>> =
             rows.into_iter().map(|(name, value)| vec![format!("  {name}"), value]).collect();
+
         let mut out = format!("\n{}\n", console.style(Style::Bold, "Summary"));
         out += &output::table(console, &rows);
         out += &self.verdict(console, "  ");

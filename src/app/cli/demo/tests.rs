@@ -39,7 +39,7 @@ impl Hooks for Day {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        _simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
@@ -49,6 +49,7 @@ impl Hooks for Day {
                 self.causes.borrow_mut().insert(host.clone(), cause.clone());
             }
         }
+
         let published = Published::clone(&turn.report.published);
         self.turns.borrow_mut().push((published, self.causes.borrow().clone()));
         lasts
@@ -90,9 +91,11 @@ async fn overview(published: &Published) -> String {
     let proxies = Vec::new();
     let settings =
         WebSettings { password: None, names, private: false, proxies, zone: TimeZone::UTC };
+
     let (mut browser, server) = tokio::io::duplex(1 << 20);
     browser.write_all(b"GET / HTTP/1.0\r\nHost: spot\r\n\r\n").await.unwrap();
     Web::new(feed, settings).serve_connection(server, Ipv4Addr::LOCALHOST.into()).await;
+
     let mut page = String::new();
     browser.read_to_string(&mut page).await.unwrap();
     page
@@ -100,37 +103,45 @@ async fn overview(published: &Published) -> String {
 
 /// The text of the card of a host.
 fn card(page: &str, host: &HostName) -> String {
-    let mut cards =
-        page.split("<article").skip(1).filter_map(|rest| rest.split("</article").next());
-    let card = cards.find(|card| card.contains(&format!("data-host=\"{host}\""))).expect("a card");
-    Vec::from_iter(card.split('<').filter_map(|tag| Some(tag.split_once('>')?.1))).join(" ")
+    let card = page
+        .split("<article")
+        .skip(1)
+        .filter_map(|rest| rest.split("</article").next())
+        .find(|card| card.contains(&format!("data-host=\"{host}\"")))
+        .expect("a card");
+    card.split('<').filter_map(|tag| Some(tag.split_once('>')?.1)).collect::<Vec<_>>().join(" ")
 }
 
 /// Whether `text` has the words of `sentence` in their order. Times and the names of guests are
 /// written differently on each surface.
 fn tells(text: &str, sentence: &str) -> bool {
     let mut shown = text.split(|sign: char| !sign.is_alphanumeric());
-    let words = sentence.split(|sign: char| !sign.is_alphanumeric());
-    let mut words = words.filter(|word| word.starts_with(char::is_alphabetic) && *word != "guest");
-    words.all(|word| shown.any(|other| other.eq_ignore_ascii_case(word)))
+    sentence
+        .split(|sign: char| !sign.is_alphanumeric())
+        .filter(|word| word.starts_with(char::is_alphabetic) && *word != "guest")
+        .all(|word| shown.any(|other| other.eq_ignore_ascii_case(word)))
 }
 
 #[test]
 fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
     /// The week keeps a block for this long while its answers are read again.
     const RENEWED_WITHIN: Duration = Duration::from_mins(1);
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let mut kinds = BTreeSet::new();
     let mut differs_since = BTreeMap::new();
+
     let mut turns = play_the_day(built_in_home()).turns.take();
     // Within an hour, a turn that changes nothing need not be drawn again.
     turns.dedup_by_key(|(Published { status, .. }, causes)| {
-        let hosts = status
+        let hosts: Vec<_> = status
             .hosts
             .iter()
-            .map(|host| (host.stage.clone(), host.why().cloned(), host.reasons.len()));
-        (status.at.as_second() / 3600, Vec::from_iter(hosts), status.holds.clone(), causes.clone())
+            .map(|host| (host.stage.clone(), host.why().cloned(), host.reasons.len()))
+            .collect();
+        (status.at.as_second() / 3600, hosts, status.holds.clone(), causes.clone())
     });
+
     for (published, causes) in turns {
         let status = &published.status;
         let now = published.status.at;
@@ -138,6 +149,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
         let mut console = Console::stdout(now);
         console.width = 1_000;
         let table = show::status(&console, status, show::Detail::Brief);
+
         for host in status.hosts.iter().filter(|host| host.state == StateCode::On) {
             let name = &host.name;
             let sentence = &host.why().expect("a reason").sentence;
@@ -174,6 +186,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
             }
         }
     }
+
     for kind in [OnKind::Schedule, OnKind::Person, OnKind::Vote, OnKind::Blocked] {
         assert!(kinds.contains(&kind), "the day has no hour of the kind {kind:?}");
     }
@@ -196,9 +209,10 @@ fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
         let week = Week::of(published, &OnTimes::default(), Some(&hours.host));
         assert_eq!(hours.periods, week.hosts[0].planned);
     }
+
     let drawn = agenda::draw(&Console::stdout(now).in_zone(zone.clone()), &agenda);
     assert!(drawn.contains("Tue 11-24  ▒·······██████████▒▒▒▒▒▒"), "{drawn}");
-    let unwrapped = Vec::from_iter(drawn.split_whitespace()).join(" ");
+    let unwrapped = drawn.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(unwrapped.contains("18:00-Tue 00:30 quorum"), "{drawn}");
 
     // The setup shows the hours of its advice, and at its end the next sleep.
