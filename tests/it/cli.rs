@@ -925,13 +925,13 @@ fn the_demo_tells_its_day_in_about_forty_lines() {
     let demo = spot().arg("demo").env("COLUMNS", "80").output().expect("it runs");
     let (code, out, err) = exit_and_output(&demo);
     assert_eq!(code, 0, "{err}");
-    // The rest wraps with the path of the program.
-    let (day, _) = out.split_once("What to try next").expect(&out);
+    let (day, _) = out.split_once("The same day with 3 votes").expect(&out);
     assert!(day.lines().count() <= 38, "{out}");
     for once in [
         "the power-off of host3 waits: a backup runs on host3",
         "guest desktop runs only on host3, so it is shut down while host3 is off",
         "host2 is off: nothing needs it",
+        "quorum check passed: 2 of 3 votes remain without host2 (2 needed)",
         "▒ quorum",
         "guest minecraft moved host2 → host3 by live migration",
         "refused: host2 stays on",

@@ -6,10 +6,11 @@
 //! wake-up packets stay in memory.
 
 mod advice;
+mod backend;
 mod home;
 mod hours;
+mod more_votes;
 mod narrator;
-mod pace;
 mod page;
 mod past_week;
 mod script;
@@ -25,10 +26,11 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use backend::{DemoBackend, Publications};
 use home::{Home, Origin};
+use hours::VoteRemedy;
 use jiff::Timestamp;
-use narrator::{EventPrinter, Format, Narrator, UserEvent};
-use pace::{Publications, SkippingBackend};
+use narrator::{Annotation, EventPrinter, Format, Narrator};
 use script::UserCommand;
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
 use spot_model::Mode;
@@ -81,9 +83,11 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let world = world.share(&clock);
 
     let log = args.requests.as_deref().map(simulate::request_log).transpose()?;
+    let (annotations, annotation_receiver) = mpsc::unbounded_channel();
     let publications = Publications::default();
     let backend = backend(&policy, &world, &clock, log);
-    let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
+    let backend =
+        DemoBackend::new(backend, world.clone(), publications.clone(), annotations.clone());
 
     let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
     let store = journal(folder.as_ref(), &cluster)?;
@@ -95,9 +99,9 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let console = Console::stdout(start).in_zone(script.zone.clone());
     let output_closed = Arc::new(Notify::new());
     let printer = EventPrinter::new(console.clone(), event_format(args));
-    let (user_events, user_event_receiver) = mpsc::unbounded_channel();
+
     let narrator =
-        Narrator::new(printer, world.clone(), user_event_receiver, output_closed.clone());
+        Narrator::new(printer, world.clone(), annotation_receiver, output_closed.clone());
     narrator.print_introduction(days, &policy, bundle)?;
     let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
@@ -116,7 +120,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
 
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
-    let user = User { clock: clock.clone(), mailbox, published: published.clone(), user_events };
+    let user = User { clock: clock.clone(), mailbox, published: published.clone(), annotations };
     let user_task = user.send_commands(script.commands(days), length, end_sender, setting_up);
     let user_task = tokio::task::spawn_local(user_task);
 
@@ -131,14 +135,29 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         summary.print_json()?;
     } else {
         let published = published.borrow().clone();
-        print_hours(&console, &store, &published, &tally, &origin, start..clock.true_instant())?;
+        let remedy = vote_remedy(args, &origin);
+        print_hours(&console, &store, &published, &tally, remedy, start..clock.true_instant())?;
         summary.print_briefly(&console)?;
+
+        if remedy == VoteRemedy::SecondRun {
+            more_votes::show(&console, days, &published.status.savings).await?;
+        }
         if bundle.is_none() {
             suggest(&console, args)?;
         }
     }
 
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
+}
+
+fn vote_remedy(args: &DemoArgs, origin: &Origin) -> VoteRemedy {
+    // Random faults, or the commands of the web UI's visitors, would distort a comparison.
+    let is_built_in_day = args.policies.is_none() && args.seed.is_none() && args.page.is_none();
+    match origin {
+        Origin::BuiltIn if is_built_in_day => VoteRemedy::SecondRun,
+        Origin::BuiltIn => VoteRemedy::VotesOrQDevice,
+        Origin::WorldFile | Origin::Bundle(_) => VoteRemedy::Advice,
+    }
 }
 
 fn event_format(args: &DemoArgs) -> Format {
@@ -220,20 +239,17 @@ fn print_hours(
     store: &JournalStore,
     published: &Published,
     tally: &Tally,
-    origin: &Origin,
+    remedy: VoteRemedy,
     played: Range<Timestamp>,
 ) -> anyhow::Result<()> {
     let week = hours::week(store.journal(), published)?;
     let untested = hours::kept_on_untested(&week);
-    output::line(&hours::bars(console, &week, tally, &played))?;
+    output::line(&hours::chart(console, &week, tally, &played))?;
 
     let length = played.end.duration_since(played.start).unsigned_abs();
-    let saved = hours::saved(&published.status.savings, length);
-    for line in console.wrapped("", "", &saved).lines() {
-        output::line(&console.style(Style::Bold, line))?;
-    }
+    hours::print_bold(console, &hours::saved(&published.status.savings, length))?;
 
-    let votes = hours::cost_of_votes(&week, published, origin, length);
+    let votes = hours::cost_of_votes(&week, published, remedy, length);
     for sentence in hours::untested_wakes(&untested).into_iter().chain(votes) {
         output::line(&console.wrapped("", "", &sentence))?;
     }
@@ -269,7 +285,7 @@ struct User {
     clock: LeapClock,
     mailbox: mpsc::Sender<Submission>,
     published: watch::Receiver<Arc<Published>>,
-    user_events: mpsc::UnboundedSender<(Timestamp, UserEvent)>,
+    annotations: mpsc::UnboundedSender<(Timestamp, Annotation)>,
 }
 
 impl User {
@@ -289,7 +305,7 @@ impl User {
                 continue;
             }
 
-            self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
+            self.report(Annotation::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
             if self.mailbox.send(submission).await.is_err() {
@@ -298,7 +314,7 @@ impl User {
 
             working = self.clock.sleep_until(after + JUDGED_WITHIN, working).await;
             if let Some(why) = self.refusal_since(at) {
-                self.report(UserEvent::Refused(why));
+                self.report(Annotation::Refused(why));
             }
         }
 
@@ -331,9 +347,9 @@ impl User {
             .map(|command| command.sentence.clone())
     }
 
-    fn report(&self, event: UserEvent) {
+    fn report(&self, event: Annotation) {
         // An error means that the output was closed, which ends the demo.
-        let _ = self.user_events.send((self.clock.true_instant(), event));
+        let _ = self.annotations.send((self.clock.true_instant(), event));
     }
 }
 

@@ -41,6 +41,14 @@ fn bar(said: &str, host: &str) -> Vec<char> {
     row.expect(said).chars().take(48).collect()
 }
 
+fn half_hours_with_both_off(said: &str) -> usize {
+    bar(said, "host2")
+        .into_iter()
+        .zip(bar(said, "host3"))
+        .filter(|signs| *signs == ('·', '·'))
+        .count()
+}
+
 #[test]
 #[ignore = "slow; tests/run cli runs it"]
 fn the_command_of_the_three_tiers_shows_both_hosts_asleep() {
@@ -51,9 +59,51 @@ fn the_command_of_the_three_tiers_shows_both_hosts_asleep() {
     let (code, said) = run(spot().current_dir(root()).args(command.split(' ')));
 
     assert_eq!(code, 0, "{said}");
-    let both = bar(&said, "host2").into_iter().zip(bar(&said, "host3"));
-    assert!(both.filter(|signs| *signs == ('·', '·')).count() >= 24, "{said}");
+    assert!(half_hours_with_both_off(&said) >= 24, "{said}");
     assert!(!said.contains("needed its vote") && !said.contains("spot down"), "{said}");
+}
+
+#[test]
+#[ignore = "slow; tests/run cli runs it"]
+fn the_built_in_day_is_repeated_with_more_votes() {
+    let (code, said) = run(spot().arg("demo"));
+
+    assert_eq!(code, 0, "{said}");
+    let (first, second) = said.split_once("The same day with 3 votes for host1").expect(&said);
+    assert_eq!(half_hours_with_both_off(first), 0, "{said}");
+    assert!(half_hours_with_both_off(second) >= 24, "{said}");
+
+    // A whole demo of that home saves as much, and has no second run.
+    let policy = example("default-votes/home.yaml")
+        .replace("    tier: medium\n", "    tier: medium\n    wake: { proven: true }\n");
+    let world = example("worlds/default-votes.yaml")
+        .replace("host1, votes: 1", "host1, votes: 3")
+        .replace("boot_seconds: 60", "state: off");
+    let with_votes = demo(&policy, Some(&world));
+    let measured = number_after(&with_votes, " EUR (") - number_after(first, " EUR (");
+    let stated = number_after(second, "saves another ");
+    assert!((measured - stated).abs() < 0.1 * stated, "{said}{with_votes}");
+    assert!(with_votes.contains("3 of 5 votes remain without host2 (3 needed)"), "{with_votes}");
+    assert!(!with_votes.contains("The same day"), "{with_votes}");
+}
+
+#[test]
+#[ignore = "slow; tests/run cli runs it"]
+fn the_request_log_has_the_power_offs_of_the_first_run_only() {
+    let folder = TempDir::new().expect("a directory");
+    let log = folder.path().join("requests.jsonl");
+
+    let (code, said) = run(spot().args(["demo", "--requests"]).arg(&log));
+
+    assert_eq!(code, 0, "{said}");
+    let power_offs = fs::read_to_string(log)
+        .expect("a log")
+        .lines()
+        .map(|line| serde_json::from_str::<Value>(line).expect("JSON"))
+        .filter(|request| request["form"]["command"] == "shutdown")
+        .count();
+    assert!(said.contains(&format!("power-offs: {power_offs},")), "{power_offs}: {said}");
+    assert_eq!(said.matches("quorum check passed").count(), power_offs, "{said}");
 }
 
 #[test]

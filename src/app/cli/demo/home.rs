@@ -23,6 +23,9 @@ use crate::terminal::output;
 const POLICIES: &str = include_str!("../../../../policies/default-votes/home.yaml");
 const WORLD: &str = include_str!("../../../../policies/worlds/default-votes.yaml");
 
+/// With these votes, the always-on host has the quorum alone.
+pub const RAISED_VOTES: u32 = 3;
+
 /// The maximum length of a demo that runs until Ctrl-C.
 const DAYS_AT_MOST: u16 = 30;
 

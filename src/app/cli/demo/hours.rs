@@ -13,9 +13,8 @@ use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings};
 use spot_service::journal::{HistoryFilter, Journal};
 use spot_sim::Tally;
 
-use super::home::Origin;
 use super::page;
-use crate::terminal::output::{Console, Style, display_width, escaped};
+use crate::terminal::output::{self, Console, Style, display_width, escaped};
 
 const DAY: Duration = Duration::from_hours(24);
 /// A bar has a sign for each half hour of the last day.
@@ -45,6 +44,21 @@ pub fn kept_on_untested(week: &Week) -> Vec<HostName> {
         .collect()
 }
 
+/// The [`bars`] with their title and legend.
+pub fn chart(console: &Console, week: &Week, tally: &Tally, played: &Range<Timestamp>) -> String {
+    let title = if played.start + DAY < played.end {
+        "When each host was on during the last day, and its total hours on"
+    } else {
+        "Hours on"
+    };
+    format!(
+        "\n{}\n{}  {}\n",
+        console.style(Style::Bold, title),
+        bars(console, week, tally, played),
+        console.style(Style::Dim, LEGEND)
+    )
+}
+
 /// The bars of the last day that was `played`. The hours beside them are those of the whole demo.
 pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timestamp>) -> String {
     let Range { start, end } = *played;
@@ -54,25 +68,19 @@ pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timest
 
     let name = |hours: &HostWeek| escaped(hours.host.as_str());
     let width = week.hosts.iter().map(|hours| display_width(&name(hours))).max().unwrap_or(0);
-    let title = if from > start {
-        "When each host was on during the last day, and its total hours on"
-    } else {
-        "Hours on"
-    };
 
     let mut axis = String::new();
     for cell in cells.iter().step_by(CELLS_PER_LABEL) {
         axis += &format!("{:CELLS_PER_LABEL$}", console.local(*cell).strftime("%H:%M").to_string());
     }
 
-    let mut out = format!("\n{}\n", console.style(Style::Bold, title));
-    out += &format!("  {:width$}  {}\n", "", console.style(Style::Dim, axis.trim_end()));
+    let mut out = format!("  {:width$}  {}\n", "", console.style(Style::Dim, axis.trim_end()));
     for hours in &week.hosts {
         let bar: String = cells.iter().map(|cell| sign(hours, *cell + CELL / 2)).collect();
         let on = Duration::from_secs(tally.awake_seconds(&hours.host)).as_secs_f64() / 3600.0;
         out += &format!("  {:width$}  {bar}  {on:4.1} h\n", name(hours));
     }
-    out + &format!("  {:width$}  {}\n", "", console.style(Style::Dim, LEGEND))
+    out
 }
 
 fn sign(hours: &HostWeek, at: Timestamp) -> char {
@@ -112,6 +120,19 @@ fn a_year(money: f64, currency: &str, length: Duration) -> Option<String> {
     Some(format!("{:.0} {currency} a year", money * (DAY * 365).div_duration_f64(length)))
 }
 
+/// What `kwh` within `length` are worth in a year. Less than a day is not extrapolated.
+pub fn value_of(kwh: f64, length: Duration) -> String {
+    let money = kwh * f64::from(page::PRICE_MILLIONTHS) / 1e6;
+    a_year(money, &page::price().currency, length).unwrap_or_else(|| format!("{kwh:.2} kWh"))
+}
+
+pub fn print_bold(console: &Console, sentence: &str) -> anyhow::Result<()> {
+    for line in console.wrapped("", "", sentence).lines() {
+        output::line(&console.style(Style::Bold, line))?;
+    }
+    Ok(())
+}
+
 pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
     let hosts = list(untested.iter().map(|host| escaped(host.as_str())));
     let them = if untested.len() == 1 { "it" } else { "them" };
@@ -123,11 +144,22 @@ pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
     })
 }
 
+/// How the demo presents the remedy for hosts that are on only for the quorum.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum VoteRemedy {
+    /// A second run with more votes shows the saving.
+    SecondRun,
+    /// Both remedies are named, because both suit the built-in cluster.
+    VotesOrQDevice,
+    /// `spot quorum --advise` is named, because what is safe depends on storages and HA.
+    Advice,
+}
+
 /// How long hosts were on only for the quorum within `length`, and what that has cost.
 pub fn cost_of_votes(
     week: &Week,
     published: &Published,
-    origin: &Origin,
+    remedy: VoteRemedy,
     length: Duration,
 ) -> Option<String> {
     let mut voters = Vec::new();
@@ -161,19 +193,14 @@ pub fn cost_of_votes(
         list(&voters)
     );
 
-    let amount = kwh.map_or("these hours".to_owned(), |kwh| {
-        let price = page::price();
-        let money = kwh * f64::from(page::PRICE_MILLIONTHS) / 1e6;
-        let saving = a_year(money, &price.currency, counted);
-        format!("another {}", saving.unwrap_or_else(|| format!("{kwh:.2} kWh")))
-    });
-
-    // Which remedies are safe depends on storages and HA. Both suit the built-in cluster.
-    Some(match origin {
-        Origin::BuiltIn => {
+    let amount =
+        kwh.map_or("these hours".to_owned(), |kwh| format!("another {}", value_of(kwh, counted)));
+    Some(match remedy {
+        VoteRemedy::SecondRun => fact,
+        VoteRemedy::VotesOrQDevice => {
             format!("{fact} More votes for the always-on host or a QDevice would save {amount}.")
         }
-        Origin::WorldFile | Origin::Bundle(_) => {
+        VoteRemedy::Advice => {
             format!("{fact} `spot quorum --advise` shows how to save {amount}.")
         }
     })

@@ -60,12 +60,14 @@ impl<'a> DemoEvent<'a> {
     }
 }
 
-/// What the simulated user sees in the terminal, and the journal does not have.
-pub enum UserEvent {
-    /// A command line.
+/// An event that is printed between the journal's entries, except with `--json`.
+pub enum Annotation {
+    /// A command line of the simulated user.
     Typed(String),
     /// Why a command is not carried out.
     Refused(String),
+    /// The safety check has cleared a power-off. The votes are those that corosync reports.
+    QuorumChecked { host: HostName, remaining: u32, expected: u32, needed: u32 },
 }
 
 pub struct Narrator {
@@ -74,9 +76,9 @@ pub struct Narrator {
     world: SharedWorld,
     /// The number of cluster events already printed.
     narrated: usize,
-    user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
-    /// User events that have arrived, but are printed only after the journal entries before them.
-    waiting: VecDeque<(Timestamp, UserEvent)>,
+    annotations: mpsc::UnboundedReceiver<(Timestamp, Annotation)>,
+    /// Annotations that have arrived, but are printed only after the journal entries before them.
+    waiting: VecDeque<(Timestamp, Annotation)>,
     /// A command was just printed, so the entry of its lease or pause would only repeat it.
     has_typed: bool,
     first_observation_ends: Timestamp,
@@ -121,7 +123,7 @@ impl Narrator {
     pub fn new(
         printer: EventPrinter,
         world: SharedWorld,
-        user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
+        annotations: mpsc::UnboundedReceiver<(Timestamp, Annotation)>,
         output_closed: Arc<Notify>,
     ) -> Narrator {
         let first_observation_ends = printer.console.now + FIRST_OBSERVATION;
@@ -130,7 +132,7 @@ impl Narrator {
             wording: Wording::default(),
             world,
             narrated: 0,
-            user_events,
+            annotations,
             waiting: VecDeque::new(),
             has_typed: false,
             first_observation_ends,
@@ -219,7 +221,7 @@ impl Narrator {
                     output::remark(&format!("({missed} lines were skipped)"));
                 }
                 Err(RecvError::Closed) => {
-                    self.print_user_events_until(Timestamp::MAX)?;
+                    self.print_annotations_until(Timestamp::MAX)?;
                     self.print_cluster_events_until(None)?;
                     return self.printer.print_moves();
                 }
@@ -265,17 +267,21 @@ impl Narrator {
         Ok(())
     }
 
-    fn print_user_events_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
-        while let Ok(event) = self.user_events.try_recv() {
+    fn print_annotations_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
+        while let Ok(event) = self.annotations.try_recv() {
             self.waiting.push_back(event);
         }
 
         while let Some((at, event)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
-            self.has_typed = matches!(event, UserEvent::Typed(_));
-            if matches!(event, UserEvent::Refused(_)) {
-                self.refusals += 1;
+            match event {
+                Annotation::Typed(_) => self.has_typed = true,
+                Annotation::Refused(_) => {
+                    self.has_typed = false;
+                    self.refusals += 1;
+                }
+                Annotation::QuorumChecked { .. } => {}
             }
-            self.printer.user_event(at, &event)?;
+            self.printer.annotation(at, &event)?;
         }
         Ok(())
     }
@@ -284,7 +290,7 @@ impl Narrator {
         if entry.kind == EntryKind::Refused {
             self.refusals += 1;
         }
-        self.print_user_events_until(entry.at)?;
+        self.print_annotations_until(entry.at)?;
 
         let repeats_command =
             entry.kind == EntryKind::LeaseGranted && std::mem::take(&mut self.has_typed);
@@ -386,15 +392,22 @@ impl EventPrinter {
         self.print(at, mark, &what, style)
     }
 
-    fn user_event(&mut self, at: Timestamp, event: &UserEvent) -> anyhow::Result<()> {
+    fn annotation(&mut self, at: Timestamp, event: &Annotation) -> anyhow::Result<()> {
         if self.format == Format::Json {
             return Ok(());
         }
         self.print_moves()?;
         match event {
-            UserEvent::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
-            UserEvent::Refused(why) => {
+            Annotation::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
+            Annotation::Refused(why) => {
                 self.print(at, ' ', &format!("refused: {why}"), Some(Style::Red))
+            }
+            Annotation::QuorumChecked { host, remaining, expected, needed } => {
+                let line = format!(
+                    "quorum check passed: {remaining} of {expected} votes remain without {host} \
+                     ({needed} needed)"
+                );
+                self.print(at, ' ', &line, None)
             }
         }
     }

@@ -17,6 +17,7 @@ use spot_model::HostName;
 use spot_sim::file::CardSetting;
 use spot_sim::{Event, Phase, ScaledClock, Scripted, SharedWorld, World, serve};
 
+use super::home::RAISED_VOTES;
 use super::page::JournalFolder;
 use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
@@ -28,8 +29,6 @@ const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0)
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
-/// With these votes, the always-on host has the quorum alone.
-const RAISED_VOTES: u32 = 3;
 /// The secret of the API token, which is valid only in this simulated cluster.
 const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
