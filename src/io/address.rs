@@ -64,7 +64,16 @@ pub fn may_have_login(text: &str) -> bool {
 /// Whether `text` is an address, which may contain a secret, where a path is expected.
 pub fn is_address_not_path(text: &str) -> bool {
     let begins_with_login = text.split('/').next().is_some_and(|first| first.contains(':'));
-    text.contains("://") || (begins_with_login && may_have_login(text))
+    text.contains("://") || (begins_with_login && may_have_login(text)) || begins_with_token(text)
+}
+
+/// Whether `text` looks like `TOKEN@HOST/OWNER/REPOSITORY` or `TOKEN@HOST/REPOSITORY.git`.
+fn begins_with_token(text: &str) -> bool {
+    let Some((authority, path)) = text.split_once(['/', ':']) else { return false };
+    let Some((token, host)) = authority.rsplit_once('@') else { return false };
+
+    let path = path.trim_end_matches('/');
+    !token.is_empty() && (path.ends_with(".git") || (host.contains('.') && path.contains('/')))
 }
 
 #[cfg(test)]

@@ -233,7 +233,7 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
             "the address contains a password; remove it and use git's credential helper".into()
         );
     }
-    if has_login_with_slash(url) {
+    if (web && url.contains('@')) || has_login_with_slash(url) {
         return Err("the address seems to contain a password; remove it and use git's credential \
                     helper, or write an @ in the path of a URL as %40"
             .into());
@@ -248,8 +248,10 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
 /// only if the URL clearly begins with a server.
 fn has_login_with_slash(url: &str) -> bool {
     let Some((_, rest)) = url.split_once("://") else {
-        let has_ssh_user = url.split_once(':').is_some_and(|(server, _)| server.contains('@'));
-        return is_address_not_path(url) && !has_ssh_user;
+        return match url.split_once(':') {
+            Some((server, path)) if server.contains('@') => names_another_server(path),
+            Some(_) | None => is_address_not_path(url),
+        };
     };
     let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     if authority.is_empty() || !path.contains('@') {
@@ -263,6 +265,16 @@ fn has_login_with_slash(url: &str) -> bool {
         has_domain || authority.contains('@')
     });
     !is_clearly_server
+}
+
+/// Whether the `path` of `USER@HOST:PATH` looks like `PASSWORD@SERVER/…`, so that `USER@HOST` is a
+/// mail address. A full path does not, nor does a directory such as `@git`.
+fn names_another_server(path: &str) -> bool {
+    let Some((before, after)) = path.rsplit_once('@') else { return false };
+    let Some((server, _)) = after.split_once(['/', ':']) else { return false };
+
+    let is_directory = (before.is_empty() || before.ends_with('/')) && !server.contains('.');
+    !is_directory && !path.starts_with(['/', '~'])
 }
 
 fn is_branch_name(name: &str) -> bool {

@@ -1,5 +1,9 @@
 //! Addresses with a login, typed into keys of `spot.yaml` that do not take one.
 
+use std::time::Duration;
+
+use spot_io::policy_source::Branch;
+
 use crate::fixture::{run, spot};
 
 const VALID: &str = "hosts: { host1: { url: '127.0.0.1:1', certificate_name: pve1.example.org } }
@@ -32,9 +36,35 @@ fn a_repository_with_a_password_is_refused_however_it_is_written() {
         "https://git.invalid/home.git?token=hunter",
         "ssh://ada:hunter/hunter@git.invalid/home.git",
         "ada:hunter/hunter@git.invalid:home.git",
+        "ada@example.org:hunter/hunter@git.invalid/home.git",
+        "ada@example.org:hunter@git.invalid/home.git",
+        "ada@example.org:hunter/@git.invalid/home.git",
+        "https://hunter.hunter/hunter@git.invalid/home.git",
+        "https://ada.hunter:1815/@git.invalid/home.git",
+        "hunter@git.invalid/ada/home.git",
+        "hunter@git.invalid/ada/home",
     ] {
         for value in ["'X'", "{ folder: 'X' }", "{ git: 'X' }", "{ git: /srv/git, path: 'X' }"] {
             assert_refused_unquoted(&format!("policies: {}", value.replace('X', address)));
+        }
+    }
+}
+
+#[test]
+fn an_at_sign_that_ends_no_login_is_accepted() {
+    for address in [
+        "git@git.invalid:ada/home.git",
+        "ada@example.org@git.invalid:home.git",
+        "git@git.invalid:home@2.git",
+        "git@git.invalid:volume/@git/home.git",
+        "git@git.invalid:/home/ada@example.org/home.git",
+        "ssh://git@git.invalid/volume/@git/home.git",
+        "https://git.invalid/%40ada/home.git",
+        "/srv/ada@example.org/home.git",
+    ] {
+        for path in ["@home/policies", "ada@example.org/policies", "policies@2"] {
+            let branch = Branch::new(address, "release@1.2", path, Duration::from_mins(2));
+            assert!(branch.is_ok(), "{address} {path}: {branch:?}");
         }
     }
 }
