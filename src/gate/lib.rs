@@ -371,7 +371,7 @@ const CLAUSES: &[Clause] = &[
     clause!(known_host, ALL, AtOnce, Host),
     clause!(frozen, ALL, AtOnce, Host),
     clause!(rehearsal, ALL, AtOnce),
-    clause!(whole_look, BUT_WAKE, AtOnce),
+    clause!(whole_look, BUT_WAKE, AtOnce, Host),
     clause!(quorate_now, BUT_WAKE, AtOnce, Counting),
     clause!(clock, STOPS, AtOnce, Host),
     // Wakes.

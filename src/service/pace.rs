@@ -7,10 +7,11 @@ use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::operation::{InFlight, Operation};
 use spot_model::request::{Move, Request};
-use spot_model::{Observation, Question};
+use spot_model::{Observation, ObservationPart, Question};
 use spot_planner::detect;
 use spot_planner::ledger::{AttemptKind, HostRecord, Ledger};
 use spot_planner::plan::Plan;
+use spot_policy::Inhibitor;
 
 use super::Service;
 use super::power_off_watch::PowerOffWatch;
@@ -35,8 +36,24 @@ const WATCHED_WAKES: u32 = 3;
 impl<S: Backend> Service<S> {
     /// What the next observation reads.
     pub(super) fn next_questions(&self) -> Vec<Question> {
-        let quorum = detect::needs_live_quorum(self.store.ledger()).then_some(Question::LiveQuorum);
-        self.questions.iter().cloned().chain(quorum).collect()
+        let is_live =
+            detect::needs_live_quorum(self.store.ledger()) || self.drain_needs_live_quorum();
+        self.questions.iter().cloned().chain(is_live.then_some(Question::LiveQuorum)).collect()
+    }
+
+    /// No drain may begin while the live quorum is unreadable. The HA inhibitor reads the same
+    /// response and waits for it. Where that is switched off, the poll reads it along with the
+    /// reports that precede every drain, and after a failure until it succeeds.
+    fn drain_needs_live_quorum(&self) -> bool {
+        let (Some(policy), Some(seen)) = (self.policy(), &self.last_observation) else {
+            return false;
+        };
+        let ignores_ha =
+            policy.hosts().values().any(|host| host.uninhibited.contains(&Inhibitor::Ha));
+        let reads_reports =
+            self.questions.iter().any(|question| matches!(question, Question::Evidence(_)));
+
+        ignores_ha && (reads_reports || !seen.has_part(ObservationPart::LiveQuorum))
     }
 
     /// Stores the questions for the next observation, and returns whether a new one is urgent.
