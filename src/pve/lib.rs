@@ -75,8 +75,7 @@ use spot_model::{
 };
 pub use spot_net::{Fingerprint, Trust};
 pub use survey::{
-    HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
-    nics_behind,
+    HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, nics_behind,
 };
 use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Secret, TlsTransport};
@@ -84,6 +83,7 @@ pub use token::TokenState;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use wait::Wait;
+pub use wire::WakeProperty;
 
 /// How long one observation may take.
 const OBSERVE_LIMIT: Duration = Duration::from_secs(5);

@@ -12,7 +12,7 @@ use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions, WakeCard};
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, ReadError};
 use super::interfaces::{Nic, nics};
-use super::wire::{self, Scalar};
+use super::wire::{self, Scalar, WakeProperty, wake_property};
 use super::{Fingerprint, evidence};
 
 /// The API calls of `spot init` and `spot doctor`.
@@ -66,13 +66,6 @@ impl ReportFacts {
             equipment: crate::equipment::read(report),
         }
     }
-}
-
-/// The `wakeonlan` option of a node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct WakeProperty {
-    pub mac: Mac,
-    pub interface: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -142,8 +135,8 @@ impl Survey {
             match text(entry, "type").as_deref() {
                 Some("cluster") => {
                     found.name = text(entry, "name");
-                    found.quorate = flag(entry, "quorate")
-                        || self.client.live_quorum(to, READ_LIMIT).await == Ok(true);
+                    let live = self.client.live_quorum(to, READ_LIMIT).await;
+                    found.quorate = live.unwrap_or_else(|_| flag(entry, "quorate"));
                 }
                 Some("node") => found.nodes.push(SurveyedNode {
                     node: text(entry, "name").unwrap_or_default(),
@@ -388,15 +381,6 @@ fn job(entry: &Value) -> SurveyedJob {
     }
 }
 
-/// `[mac=]MAC[,bind-interface=IFACE][,broadcast-address=IPv4]`
-fn wake_property(line: &str) -> Option<WakeProperty> {
-    let mut parts = line.split(',');
-    let first = parts.next()?;
-    let mac = first.strip_prefix("mac=").unwrap_or(first).parse().ok()?;
-    let interface = parts.find_map(|part| part.strip_prefix("bind-interface="));
-    Some(WakeProperty { mac, interface: interface.map(str::to_owned) })
-}
-
 /// `net0: virtio=BC:24:11:00:00:01,bridge=vmbr0`, and `hwaddr=` in a container's.
 fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
     let mut found = BTreeMap::new();
@@ -533,6 +517,7 @@ net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:02:03,type=veth
         for (line, interface) in [
             ("A8:A1:59:00:00:03", None),
             ("mac=a8:a1:59:00:00:03", None),
+            ("bind-interface=vmbr0,mac=a8:a1:59:00:00:03", Some("vmbr0")),
             ("a8:a1:59:00:00:03,bind-interface=vmbr0,broadcast-address=10.0.0.255", Some("vmbr0")),
         ] {
             let found = wake_property(line).unwrap();

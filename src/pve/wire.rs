@@ -32,9 +32,9 @@ pub use guest::{
     precondition, replications,
 };
 pub use host::{
-    CephDaemon, NodeStatus, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety,
-    node_status, node_time, service_runs, storages_missing, takes_connections, volumes,
-    wake_address,
+    CephDaemon, NodeStatus, WakeProperty, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout,
+    ceph_safety, node_status, node_time, service_runs, storages_missing, takes_connections,
+    volumes, wake_address, wake_property,
 };
 pub use mapping::pci_mappings;
 pub use qemu::{qemu_machines, running_machine};

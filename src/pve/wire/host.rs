@@ -87,8 +87,26 @@ pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {
     data::<Vec<Entry>>(body)?.into_iter().filter(missing).map(name).collect()
 }
 
-/// `wakeonlan` of `GET /nodes/{n}/config`: `MAC,bind-interface=…,broadcast-address=…`, also with
-/// `mac=MAC`.
+/// The `wakeonlan` option of a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WakeProperty {
+    pub mac: Mac,
+    pub interface: Option<String>,
+}
+
+/// `[mac=]MAC[,bind-interface=IFACE][,broadcast-address=IPv4]`, in any order.
+pub fn wake_property(line: &str) -> Option<WakeProperty> {
+    let value_of = |key: &str| {
+        line.split(',')
+            .map(|part| part.split_once('=').unwrap_or(("mac", part)))
+            .find_map(|(name, value)| (name == key).then_some(value))
+    };
+
+    let mac = value_of("mac")?.parse().ok()?;
+    Some(WakeProperty { mac, interface: value_of("bind-interface").map(str::to_owned) })
+}
+
+/// The MAC address in `wakeonlan` of `GET /nodes/{n}/config`.
 pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
     #[derive(Deserialize)]
     struct Config {
@@ -98,11 +116,7 @@ pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
     let Some(property) = data::<Config>(body)?.wakeonlan.filter(|text| !text.is_empty()) else {
         return Ok(None);
     };
-    let mac = property.split(',').find_map(|part| match part.split_once('=') {
-        Some((name, value)) => (name == "mac").then_some(value),
-        None => Some(part),
-    });
-    let mac = mac.and_then(|mac| mac.parse().ok());
+    let mac = wake_property(&property).map(|property| property.mac);
     mac.map(Some).ok_or_else(|| format!("`wakeonlan` is `{property}`, which names no address"))
 }
 
