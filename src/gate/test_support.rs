@@ -57,7 +57,7 @@ pub(crate) fn home(request: Request) -> World {
         let question = Question::Evidence(host(name));
         seen.answers.insert(question, stamp(Answer::Evidence(evidence().into())));
         let members = names.iter().map(|name| (host(name), true)).collect();
-        let view = Membership { quorate: true, config_version: Some(4), members };
+        let view = Membership { quorate: Ok(true), config_version: Some(4), members };
         seen.answers.insert(Question::Membership(host(name)), stamp(Answer::Membership(view)));
         let link = Answer::Device(DeviceLink::Connected);
         seen.answers.insert(Question::Device(host(name)), stamp(link));

@@ -623,8 +623,11 @@ fn dangers() -> Vec<(&'static str, World)> {
             changed(power_off(), |w| {
                 let members =
                     [(host("host1"), true), (host("host2"), false), (host("host3"), true)];
-                let view =
-                    Membership { quorate: true, config_version: Some(4), members: members.into() };
+                let view = Membership {
+                    quorate: Ok(true),
+                    config_version: Some(4),
+                    members: members.into(),
+                };
                 w.answer(Question::Membership(host("host1")), Answer::Membership(view));
             }),
         ),
@@ -1008,7 +1011,7 @@ fn configured_evidence_uses_the_file_and_credits_no_device() {
     for name in ["host1", "host3"] {
         let members = [("host1", true), ("host2", false), ("host3", true)];
         let members = members.map(|(name, up)| (host(name), up)).into();
-        let view = Membership { quorate: true, config_version: Some(4), members };
+        let view = Membership { quorate: Ok(true), config_version: Some(4), members };
         world.answer(Question::Membership(host(name)), Answer::Membership(view));
     }
     assert_eq!(world.verdict(), "cleared");

@@ -355,7 +355,8 @@ pub struct ConfiguredVotes {
 /// The cluster as one member sees it (`/cluster/status`, never forwarded by PVE).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Membership {
-    pub quorate: bool,
+    /// Whether it is quorate at this moment, or why that could not be read.
+    pub quorate: Result<bool, String>,
     /// The `config_version` that its corosync has loaded.
     pub config_version: Option<u64>,
     /// Every configured host; true = online in this host's view.

@@ -80,6 +80,7 @@ impl<'a> ApiJob<'a> {
         }
         let incomplete = match &found.answer {
             Ok(Answer::Replications(all)) => !all.unread.is_empty(),
+            Ok(Answer::Membership(view)) => view.quorate.is_err(),
             Ok(_) => false,
             Err(_) => true,
         };
@@ -263,7 +264,7 @@ impl<'a> ApiJob<'a> {
 
     async fn membership(&mut self, host: &HostName) -> Result<Membership, String> {
         let cached = self.cached_membership(host).await?;
-        let quorate = self.live_quorum(host).await?;
+        let quorate = self.live_quorum(host).await.map_err(String::from);
 
         // The poll needs this host at once if its present one is about to be powered off.
         self.context.cache.borrow_mut().backoff_until.remove(host);
@@ -302,7 +303,7 @@ impl<'a> ApiJob<'a> {
         }
         let member = |node: wire::NodeMember| (endpoints.host(&node.node), node.online);
         Ok(Membership {
-            quorate: status.quorate,
+            quorate: Ok(status.quorate),
             config_version: status.config_version,
             members: status.nodes.into_iter().map(member).collect(),
         })
@@ -330,7 +331,7 @@ impl<'a> ApiJob<'a> {
         let cached = self.cached_membership(host).await?;
         // A damaged status file of the HA manager must not keep the host's guests from starting.
         // PVE itself refuses a start without quorum.
-        let quorate = self.live_quorum(host).await.unwrap_or(cached.quorate);
+        let quorate = self.live_quorum(host).await.unwrap_or(cached.quorate == Ok(true));
 
         let client = &self.context.client;
         let endpoints = self.context.endpoints();

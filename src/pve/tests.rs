@@ -222,11 +222,25 @@ fn the_live_quorum_overrides_the_cached_one() {
 
         assert_eq!(seen.quorate, Some(false));
         assert!(
-            matches!(seen.last_answer(&membership), Some(Answer::Membership(view)) if !view.quorate)
+            matches!(seen.last_answer(&membership), Some(Answer::Membership(view)) if view.quorate == Ok(false))
         );
         assert!(
             matches!(seen.last_answer(&readiness), Some(Answer::Readiness(view)) if !view.quorate)
         );
+    });
+}
+
+#[test]
+fn the_survey_uses_the_cached_quorum_only_if_the_live_one_is_unreadable() {
+    alone(async {
+        let fixture = Fixture::new();
+        fixture.says("host1", "/nodes", br#"{"data":[]}"#.to_vec());
+        let survey = crate::Survey::new(fixture.transport.clone(), "spot@pve!spot".to_owned());
+
+        for (live, quorate) in [(r#"{"data":{"quorum":{"quorate":""}}}"#, false), ("{}", true)] {
+            fixture.says("host1", LIVE_QUORUM, live.as_bytes().to_vec());
+            assert_eq!(survey.cluster(&"host1".into()).await.unwrap().quorate, quorate);
+        }
     });
 }
 
@@ -255,7 +269,8 @@ fn an_unreadable_live_quorum_is_a_gap_that_leaves_the_members_known() {
         let seen = fixture.observe(&[Question::LiveQuorum, membership.clone()]).await;
 
         assert!(!seen.has_part(spot_model::ObservationPart::LiveQuorum));
-        assert!(seen.gap(&membership).is_some());
+        let answer = seen.last_answer(&membership);
+        assert!(matches!(answer, Some(Answer::Membership(view)) if view.quorate.is_err()));
         assert_eq!(seen.members().len(), 3);
     });
 }
@@ -554,7 +569,7 @@ fn quick_questions_are_answered_in_the_same_look() {
             Err(gap) => panic!("{gap}"),
         };
         let Answer::Membership(members) = answer(0) else { panic!() };
-        assert!(members.quorate && members.members[&HostName::from("host3")]);
+        assert!(members.quorate == Ok(true) && members.members[&HostName::from("host3")]);
         let Answer::LiveGuests(guests) = answer(1) else { panic!() };
         assert_eq!(guests.len(), 4);
         assert_eq!(guests[&Vmid(101)].status, RunState::Stopped);

@@ -253,7 +253,7 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
             (other, online)
         };
         let membership = Membership {
-            quorate: view.quorate,
+            quorate: Ok(view.quorate),
             config_version: Some(walk.cluster.config_version),
             members: all.iter().map(online).collect(),
         };

@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_io::address::Address;
 use spot_messages::{BlockCode, about, list};
-use spot_model::{HostName, Question};
+use spot_model::{Answer, HostName, Membership, Question};
 use spot_planner::reasons::blocked;
 use spot_pve::{ApiAddress, Fingerprint, Trust};
 use tokio::net::TcpStream;
@@ -57,6 +57,14 @@ async fn check_endpoint(
         Some(Ok(_)) if is_off => {
             let outside = blocked!("outside", host);
             return results.add_block(FindingState::Fault, outside);
+        }
+        Some(Ok(Answer::Membership(Membership { quorate: Err(why), .. }))) => {
+            return results.warning(
+                format!(
+                    "{host} responds at {url}, but power-offs wait for its current quorum: {why}"
+                ),
+                format!("on {host}, check `pvesh get /cluster/ha/status/manager_status`"),
+            );
         }
         Some(Ok(_)) => {
             return results.good(format!(

@@ -403,8 +403,12 @@ pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
             let from = case.seen.seen_from.as_ref().map_or("another", HostName::as_str);
             return refuse!("config_differs", host, there, from, here);
         }
-        if !view.quorate || !same {
+        if view.quorate == Ok(false) || !same {
             return refuse!("view_changed", host);
+        }
+        if let Err(why) = &view.quorate {
+            objection.get_or_insert(format!("the current quorum of {host} cannot be read: {why}"));
+            questions.insert(question);
         }
     }
     refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {

@@ -9,7 +9,7 @@ const SERVER: &str = "10.0.0.9";
 fn membership(host2_is_up: bool, quorate: bool, config_version: u64) -> Answer {
     let members = [(host("host1"), true), (host("host2"), host2_is_up), (host("host3"), true)];
     let config_version = Some(config_version);
-    Answer::Membership(Membership { quorate, config_version, members: members.into() })
+    Answer::Membership(Membership { quorate: Ok(quorate), config_version, members: members.into() })
 }
 
 /// host2 has vanished, so host1 would remain alone with the QDevice.
@@ -154,4 +154,15 @@ fn nothing_is_powered_off_while_the_live_quorum_cannot_be_read() {
         world.seen.gaps.push(Gap { what, why: "no response".into() });
         assert_eq!(world.verdict(), "whole_look");
     }
+}
+
+#[test]
+fn the_last_look_needs_the_live_quorum_of_every_remaining_host() {
+    let mut world = power_off();
+    let Answer::Membership(mut view) = membership(true, true, 4) else { panic!() };
+    view.quorate = Err("no response".into());
+
+    world.answer(Question::Membership(host("host2")), Answer::Membership(view));
+
+    assert_eq!(world.verdict(), "survivors_agree");
 }

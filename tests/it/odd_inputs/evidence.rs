@@ -73,7 +73,8 @@ fn seen(reports: &[Result<String, &str>]) -> Observation {
             .map(|evidence| Answer::Evidence(evidence.into()))
             .map_err(|why| Gap { what: format!("evidence of {}", host(id)), why });
         seen.answers.insert(Question::Evidence(host(id)), stamp(read));
-        let view = Membership { quorate: true, config_version: Some(4), members: members.clone() };
+        let view =
+            Membership { quorate: Ok(true), config_version: Some(4), members: members.clone() };
         let view = Ok(Answer::Membership(view));
         seen.answers.insert(Question::Membership(host(id)), stamp(view));
         let none = Ok(Answer::LiveGuests(BTreeMap::new()));
