@@ -12,7 +12,7 @@ use spot_model::{HostName, ObservedGuest, TaskKind, Vmid};
 
 use crate::detect::ChangeDetector;
 use crate::ledger::{Entry, GuestState, StopCause};
-use crate::reasons::{Facts, ReasonSource, desires};
+use crate::reasons::{Facts, GuestScope, Reason, ReasonSource, desires};
 
 /// A guest that runs for longer was probably used, so its stop is final.
 const LONGEST_MAINTENANCE: Duration = Duration::from_hours(1);
@@ -67,13 +67,18 @@ impl ChangeDetector<'_> {
     }
 
     /// Whether `host` is on for a backup or upkeep and for nothing else. A backup that has ended
-    /// since the guest was `started` still counts.
+    /// since the guest was `started` still counts, and a schedule that has begun since does not.
     fn is_on_only_for_maintenance(&self, host: &HostName, started: Timestamp) -> bool {
         let Some(policy) = self.policy else { return false };
         let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
         let (mut desired, ..) = desires(&facts, &BTreeMap::new());
         let mut reasons = desired.remove(host).unwrap_or_default().reasons;
-        reasons.retain(|reason| reason.source != ReasonSource::Notice);
+        reasons.retain(|reason| {
+            let is_later_schedule = reason.source == ReasonSource::Window
+                && !reason.for_backups()
+                && reason.since > started;
+            reason.source != ReasonSource::Notice && !is_later_schedule
+        });
 
         if reasons.is_empty() {
             return self.seen.tasks.iter().any(|task| {
@@ -85,7 +90,14 @@ impl ChangeDetector<'_> {
         reasons.iter().all(|reason| {
             reason.for_backups()
                 || reason.source == ReasonSource::Upkeep
-                || reason.is_from_maintenance(&self.ledger)
+                || (reason.is_from_maintenance(&self.ledger)
+                    && !self.has_become_use(reason, started))
         })
+    }
+
+    /// Whether the guest of `reason` had run for too long `at` that time to be in maintenance.
+    fn has_become_use(&self, reason: &Reason, at: Timestamp) -> bool {
+        let GuestScope::Only(guest) = reason.guests else { return false };
+        self.ledger.guest(guest).runs().is_some_and(|run| at > run.at + LONGEST_MAINTENANCE)
     }
 }

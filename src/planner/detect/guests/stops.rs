@@ -129,7 +129,11 @@ impl ChangeDetector<'_> {
                 has_succeeded && is_reported && task.started > last.at && self.by_person(task)
             })?;
         let why = format!("it was started and stopped manually ({})", task.label);
-        Some(self.manual_stop_entry(guest, self.at, why))
+
+        // A shutdown from inside leaves no task, so it may have happened only now.
+        let started = self.seen.start_of(guest, Some(last.at)).map(|start| start.started);
+        let stop = self.stopping_task(guest, last).filter(|stop| Some(stop.started) >= started);
+        Some(self.manual_stop_entry(guest, stop.map_or(self.at, |stop| stop.started), why))
     }
 
     /// The label of a `stopall` task that began on `host` no later than `by`, if the host neither
