@@ -16,7 +16,9 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use spot_gate::Bounds;
 use spot_model::signal::on_battery;
-use spot_model::{Answer, EvidenceKind, HostName, Observation, Question, Tier, Vmid};
+use spot_model::{
+    Answer, EvidenceKind, HostName, Observation, PowerDeviceKind, Question, Tier, Vmid,
+};
 use spot_planner::ledger::{HostRecord, Ledger, Pause, Presence};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{Condition, Host, Inhibitor, Policy};
@@ -192,9 +194,11 @@ impl HostFacts<'_> {
     /// Whether a wake could be sent: as a packet, by a relay that is on, or to a device.
     fn can_be_reached(&self) -> bool {
         let wake = &self.rules.wake;
+        let mut devices = wake.by.iter().filter_map(|way| self.seen.ways.get(way));
+
         !self.seen.send_failures.contains_key(self.name)
             || wake.relay.as_ref().is_some_and(|relay| self.seen.is_member(relay))
-            || wake.by.iter().any(|way| self.seen.ways.contains_key(way))
+            || devices.any(|device| device.kind != PowerDeviceKind::Meter)
     }
 
     fn holds(&self, condition: &Condition) -> bool {

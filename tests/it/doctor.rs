@@ -3,10 +3,11 @@
 
 use std::fs;
 use std::io::ErrorKind;
-use std::net::TcpListener;
+use std::net::{TcpListener, TcpStream};
 use std::os::unix::fs::{PermissionsExt, chown};
 use std::process::Command;
 
+use nix::sys::socket::{Backlog, listen};
 use serde_json::Value;
 
 use crate::fixture::{Home, Shape, exit_and_output, run};
@@ -122,6 +123,36 @@ hosts:
     assert!(has_error());
     let (code, out) = home.run(&["test-wake", "host2", "--yes"]);
     assert!(code == 1 && out.contains("no wake-up packet can be sent"), "{out}");
+
+    let (code, out) = home.run(&["down", "host2", "--from", "03:00", "--for", "2h"]);
+    assert!(code == 0 && out.contains("host2 stays on, because no wake-up packet"), "{out}");
+}
+
+#[test]
+fn pveproxy_is_suspected_only_if_the_connection_is_refused() {
+    let home = Home::at_speed(WORLD, "hosts: { host1: { tier: low } }", 1);
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap();
+    home.configure(|config| {
+        config.replace(&home.cluster.url("host2"), &format!("https://{address}"))
+    });
+    let remedy = || {
+        let (_, out, err) = home.spot(&["doctor", "--json"]);
+        let report: Value = serde_json::from_str(&out).expect(&err);
+        let mut checks = report["checks"].as_array().unwrap().iter();
+        let error = checks.find(|check| check["code"] == "endpoint" && check["state"] == "fault");
+        error.expect(&out)["remedy"].to_string()
+    };
+
+    // With a full queue, the kernel drops further attempts as a firewall would.
+    listen(&listener, Backlog::new(0).unwrap()).unwrap();
+    let _queued = TcpStream::connect(address).unwrap();
+    let dropped = remedy();
+    assert!(dropped.contains("firewall") && !dropped.contains("pveproxy"), "{dropped}");
+
+    drop(listener);
+    let refused = remedy();
+    assert!(refused.contains("pveproxy") && !refused.contains("token"), "{refused}");
 }
 
 #[test]

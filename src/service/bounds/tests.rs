@@ -49,6 +49,7 @@ enum Given {
     CannotSend,
     RelayIsOn,
     HasBmc,
+    DeviceIsOnlyMeter,
     /// A condition, and the reading for which it holds.
     Holds(&'static str, &'static str),
     MainsComeFromUps,
@@ -117,6 +118,7 @@ const CASES: &[Case] = &[
     ("remote", &[CannotSend], Err(StaysOn::NoSender)),
     ("remote", &[CannotSend, RelayIsOn], Ok(())),
     ("remote", &[CannotSend, HasBmc], Ok(())),
+    ("remote", &[CannotSend, HasBmc, DeviceIsOnlyMeter], Err(StaysOn::NoSender)),
 ];
 
 #[test]
@@ -230,6 +232,7 @@ fn arrange(
             };
             seen.ways.insert("bmc".into(), bmc);
         }
+        DeviceIsOnlyMeter => seen.ways.get_mut("bmc").unwrap().kind = PowerDeviceKind::Meter,
         LeaseUntil(hour) => {
             let lease = Lease { by, until: Some(at(hour)), ..Lease::default() }.granted(host);
             ledger.write(at(10), &lease, &[]).unwrap();

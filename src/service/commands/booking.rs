@@ -7,6 +7,7 @@ use spot_messages::{Text, exactly, list, text};
 use spot_model::{HostName, Mode, Vmid};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
 use spot_planner::reasons::pause::down_or_idle;
+use spot_planner::reasons::sender;
 use spot_planner::status::{BookingView, settled_end};
 use spot_policy::Policy;
 
@@ -96,6 +97,10 @@ impl CommandContext<'_> {
             accepted.entries.push(Entry::OffBooked { host: host.clone(), booking });
             if self.mode == Mode::DryRun {
                 accepted.sentences.push("in a dry run, spot powers no host off for this".into());
+            } else if let Some(problem) =
+                self.facts().and_then(|facts| sender::problem(&facts, host))
+            {
+                accepted.sentences.push(format!("for now, {}", problem.sentence).into());
             } else if self.seen.is_member(host)
                 && !self.facts().is_some_and(|facts| facts.proven(host))
             {
