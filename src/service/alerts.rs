@@ -465,9 +465,12 @@ fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
     let name = &host.name;
     let EndedLease { by, ended_by, .. } = ended;
     let (severity, sentence) = if ended_by == BY_HAND {
-        (Severity::Remark, format!("{name} was shut down manually, which ended the lease of {by}"))
+        (
+            Severity::Remark,
+            format!("{name} was shut down manually, which ended the request by {by}"),
+        )
     } else {
-        (Severity::Warning, format!("{ended_by} ended the lease of {by} for {name}"))
+        (Severity::Warning, format!("{ended_by} ended the request by {by} for {name}"))
     };
     let remedy = format!("if it is still needed, run spot up {name}");
     let key = AlertTopic::LeaseEnded { holder: by.clone() }.host_key(host);

@@ -128,7 +128,7 @@ impl Journal {
             // Starting anew is safe: what the lost journal knew is either looked up again or left
             // alone.
             tracing::warn!(
-                "the journal {place} is gone or empty, and a new one begins: leases, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
+                "the journal {place} is gone or empty, and a new one begins: requests, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
             );
         }
         let connection = Connection::open(path).map_err(|fault| JournalError::of(&place, fault))?;

@@ -81,7 +81,7 @@ impl<S: Backend> Service<S> {
         if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
             let refusal = CommandReply::refused(
                 format!("{} is using {host}, so it must not reboot now", lease.by),
-                "wait until that lease has ended",
+                "wait until that request has ended",
             );
             return (refusal, BTreeSet::new());
         }

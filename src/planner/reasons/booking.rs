@@ -53,7 +53,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             }
             if is_unexpired {
                 let tag = CommandTag { booked_from: Some(booked.since), ..booked.tag.clone() };
-                entries.push(booked.unbooked(host, "the lease begins".to_owned()));
+                entries.push(booked.unbooked(host, "the booked time begins".to_owned()));
                 entries.push(Lease { tag, ..booked.clone() }.granted(host));
             } else if !facts.is_clock_in_doubt() {
                 // While the clock is in doubt, a booking may begin, but is never dropped as over.

@@ -198,8 +198,7 @@ fn key_in_place_of_pins(certificate: &Certificate) -> &'static str {
 
 fn prevention(settings: &Host) -> String {
     if settings.upkeep {
-        "; quiet hours, a paused schedule or a freeze keep spot from waking the host for upkeep"
-            .to_owned()
+        "; quiet hours, a time off or a freeze keep spot from waking the host for upkeep".to_owned()
     } else {
         "; with `upkeep: true` in its policy, spot wakes the host for scrubs and renewals"
             .to_owned()
