@@ -27,11 +27,11 @@ struct ChangedRule {
 
 impl ChangedRule {
     fn comment(&self, home: &Home, guests: &[Vmid]) -> String {
-        if !self.is_kept_for_vote {
-            return comment(home, guests, self.choice);
+        if self.is_kept_for_vote {
+            vote_comment(home, guests)
+        } else {
+            comment(home, guests, self.choice)
         }
-        let names = list(guests.iter().map(|vmid| home.label(*vmid)));
-        phrase!(ADVISE, "rule/keep_for_vote", names)
     }
 }
 
@@ -147,9 +147,17 @@ fn remove_guest_from_rule(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
     } else {
         rule.keys.insert("match".into(), single("vmid", numbers(&others)));
     }
-    if !rule.comment.is_empty() {
+    if home.is_kept_for_vote(vmid) {
+        rule.comment = vote_comment(home, &others);
+    } else if !rule.comment.is_empty() {
         rule.comment = comment(home, &others, None);
     }
+}
+
+/// By this comment, a later advice knows that these guests are still to be decided.
+fn vote_comment(home: &Home, guests: &[Vmid]) -> String {
+    let names = list(guests.iter().map(|vmid| home.label(*vmid)));
+    phrase!(ADVISE, "rule/keep_for_vote", names)
 }
 
 fn comment(home: &Home, guests: &[Vmid], choice: Option<ChoiceKind>) -> String {
@@ -160,7 +168,7 @@ fn comment(home: &Home, guests: &[Vmid], choice: Option<ChoiceKind>) -> String {
             phrase!(ADVISE, "rule/move", names, host = "its host")
         }
         Some(ChoiceKind::MoveOnce) => phrase!(ADVISE, "rule/move_once", names),
-        Some(ChoiceKind::Keep) => format!("The host stays on while this runs: {names}."),
+        Some(ChoiceKind::Keep) => phrase!(ADVISE, "rule/keep", names),
         None => phrase!(ADVISE, "rule/for", names),
     }
 }

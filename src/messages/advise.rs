@@ -60,6 +60,7 @@ pub const ROWS: &[Row] = &[
     ("rule/stop", "Shut down when {host} sleeps, and started again with it: {names}.", ""),
     ("rule/move", "Moved away when {host} sleeps, and back for its next window: {names}.", ""),
     ("rule/move_once", "Moved once to the host that is always on: {names}.", ""),
+    ("rule/keep", "The host stays on while this runs: {names}.", ""),
     ("rule/for", "The rule for {names}.", ""),
     (
         "rule/stop_tag",

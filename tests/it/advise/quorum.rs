@@ -1,6 +1,6 @@
 //! The Quorum line of the advice, on a cluster with one vote for each host.
 
-use super::{SPEED, typed, typed_with};
+use super::{SPEED, advise, typed, typed_with};
 use crate::fixture::Home;
 
 const WORLD: &str = "
@@ -101,6 +101,39 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
     let (code, out, err) = typed(&home, &["router", ""]);
     assert!(code == 0 && out.contains("Its server runs in router (100)."), "{out}{err}");
     assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: 100 }"));
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn an_answer_that_changes_nothing_repeats_no_line() {
+    let home = Home::without_policy(WORLD, SPEED);
+    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["2", "", "q"]);
+    assert!(code == 0 && out.contains("The lines of the proposal are unchanged."), "{out}{err}");
+    assert_eq!(out.matches("Time zone").count(), 1, "{out}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn the_comments_of_rules_follow_a_changed_choice() {
+    let for_vote = "Left where it is for as long as the quorum keeps its host on anyway";
+    let dns = "guests:
+  - { vmid: 202, kind: vm, name: dns, host: host2, disks: [{ storage: local-lvm }] }";
+    let policy = format!(
+        "{THREE_TIERS}
+guests:
+  # {for_vote}: desktop (201) and dns (202).
+  - {{ match: {{ vmid: [201, 202] }}, otherwise: keep-awake }}
+  # The host stays on while this runs: games (301).
+  - {{ match: {{ vmid: [301] }}, otherwise: keep-awake }}
+"
+    );
+    let home = Home::at_speed(&WORLD.replace("guests:", dns), &policy, SPEED);
+
+    let advice = advise(&home, &["--choose=desktop=stop", "--choose=games=stop"]);
+
+    let policy = advice["policy"]["text"].as_str().expect("text");
+    assert!(policy.contains(&format!("{for_vote}: dns (202).")), "{policy}");
+    assert!(!policy.contains("stays on while this runs"), "{policy}");
 }
 
 const THREE_TIERS: &str = "hosts:
