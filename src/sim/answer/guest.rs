@@ -162,14 +162,14 @@ impl World {
 
     /// The MAC address of a guest's first network card, as configured.
     pub fn mac_of(&self, guest: Vmid) -> Option<Mac> {
-        let keys = config_keys(self.guest(guest)?);
+        let keys = config_keys(self, self.guest(guest)?);
         let (_, line) = keys.iter().rfind(|(key, _)| key == "net0")?;
         line.as_str()?.split([',', '=']).find_map(|word| word.parse().ok())
     }
 }
 
 /// The lines of a guest's config file, in order.
-pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
+pub(super) fn config_keys(world: &World, guest: &Guest) -> Vec<(String, Value)> {
     let mut keys = hardware_keys(guest);
     let mut add = |key: &str, value: Value| keys.push((key.to_owned(), value));
     for (key, line) in guest.current_config() {
@@ -194,8 +194,7 @@ pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
         add("lock", json!(lock));
     }
     if guest.hibernated {
-        let first_disk = guest.disks.first().map_or("local", |disk| disk.storage.as_str());
-        let storage = guest.config.get("vmstatestorage").map_or(first_disk, String::as_str);
+        let storage = world.state_storage(guest);
         let vmid = guest.vmid;
         add("vmstate", json!(format!("{storage}:{vmid}/vm-{vmid}-state-suspend.raw")));
         add("runningmachine", json!("pc-i440fx-9.2+pve1"));
@@ -265,18 +264,18 @@ fn startup(guest: &Guest) -> Option<String> {
 }
 
 fn config(context: &RequestContext, guest: &Guest) -> Value {
-    let mut all: Map<String, Value> = config_keys(guest).into_iter().collect();
+    let mut all: Map<String, Value> = config_keys(context.world, guest).into_iter().collect();
     all.insert("digest".into(), digest(context, guest));
     Value::Object(all)
 }
 
 /// Changes with the config, like PVE's digest.
 fn digest(context: &RequestContext, guest: &Guest) -> Value {
-    json!(context.world.digest(&format!("{:?}", config_keys(guest))))
+    json!(context.world.digest(&format!("{:?}", config_keys(context.world, guest))))
 }
 
 fn pending(context: &RequestContext, guest: &Guest) -> Value {
-    let mut entries: Vec<Value> = config_keys(guest)
+    let mut entries: Vec<Value> = config_keys(context.world, guest)
         .into_iter()
         .map(|(key, value)| json!({ "key": key, "value": value }))
         .collect();

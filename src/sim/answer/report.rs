@@ -31,12 +31,16 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     command(&mut out, "qm list", &qm_list(world, at));
     command(&mut out, "output '/etc/pve/qemu-server/\\d+\\.conf' file(s)", "");
     for guest in guests_on(world, at, GuestKind::Vm) {
-        command(&mut out, &format!("cat /etc/pve/qemu-server/{}.conf", guest.vmid), &config(guest));
+        command(
+            &mut out,
+            &format!("cat /etc/pve/qemu-server/{}.conf", guest.vmid),
+            &config(world, guest),
+        );
     }
     command(&mut out, "pct list", &pct_list(world, at));
     command(&mut out, "output '/etc/pve/lxc/\\d+\\.conf' file(s)", "");
     for guest in guests_on(world, at, GuestKind::Ct) {
-        command(&mut out, &format!("cat /etc/pve/lxc/{}.conf", guest.vmid), &config(guest));
+        command(&mut out, &format!("cat /etc/pve/lxc/{}.conf", guest.vmid), &config(world, guest));
     }
     let _ = writeln!(out, "==== info about network ====\n");
     command(&mut out, "ip -details -statistics address", &addresses(world, at));
@@ -123,12 +127,12 @@ fn pct_list(world: &World, at: &HostName) -> String {
     out
 }
 
-fn config(guest: &Guest) -> String {
+fn config(world: &World, guest: &Guest) -> String {
     let text = |value: &serde_json::Value| match value {
         serde_json::Value::String(text) => text.clone(),
         other => other.to_string(),
     };
-    super::guest::config_keys(guest)
+    super::guest::config_keys(world, guest)
         .iter()
         .map(|(key, value)| format!("{key}: {}\n", text(value)))
         .collect()
