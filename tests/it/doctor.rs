@@ -129,6 +129,7 @@ hosts:
 }
 
 #[test]
+#[ignore = "slow; tests/run doctor runs it"]
 fn pveproxy_is_suspected_only_if_the_connection_is_refused() {
     let home = Home::at_speed(WORLD, "hosts: { host1: { tier: low } }", 1);
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();

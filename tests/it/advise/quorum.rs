@@ -107,7 +107,7 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
 #[ignore = "slow; tests/run advise runs it"]
 fn an_answer_that_changes_nothing_repeats_no_line() {
     let home = Home::without_policy(WORLD, SPEED);
-    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["2", "", "q"]);
+    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["2", "", "", "q"]);
     assert!(code == 0 && out.contains("The lines of the proposal are unchanged."), "{out}{err}");
     assert_eq!(out.matches("Time zone").count(), 1, "{out}");
 }

@@ -55,7 +55,7 @@ fn an_at_sign_that_ends_no_login_is_accepted() {
     for address in [
         "git@git.invalid:ada/home.git",
         "ada@example.org@git.invalid:home.git",
-        "git@git.invalid:home@2.git",
+        "git@git.invalid:ada/home@2.git",
         "git@git.invalid:volume/@git/home.git",
         "git@git.invalid:/home/ada@example.org/home.git",
         "ssh://git@git.invalid/volume/@git/home.git",
