@@ -9,7 +9,7 @@ use spot_policy::{EvidencePolicy, Host};
 
 use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness};
-use crate::ledger::{CountQDevice, Presence, QDevice};
+use crate::ledger::{CountQDevice, NOTICE_BEFORE_SLEEP, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
@@ -61,6 +61,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     ask_about_readiness(ctx);
     probe_absent_hosts(ctx);
     read_reports_before_drains(ctx);
+    read_pools_before_sleeps(ctx);
     read_unreliable_cards(ctx);
     machines::ask(ctx);
     for guest in pci_mappings::unread(ctx) {
@@ -90,6 +91,21 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_backup_jobs(ctx);
     read_backup_defaults(ctx);
     StageOutput { blocked, ..StageOutput::default() }.and(report_backups(ctx, voters))
+}
+
+/// Reads the ZFS pools of a host once in the half hour before its reasons end, so that the owner
+/// hears of a suspended pool in time.
+fn read_pools_before_sleeps(ctx: &PlanContext<'_>) {
+    for host in ctx.policy.hosts().keys() {
+        let record = ctx.ledger.host(host);
+        let is_ready = record.ready.is_some() && ctx.seen.is_member(host);
+        let end = ctx.desired_state(host).and_then(|desired| desired.until());
+        let ends_soon = end.is_some_and(|end| end <= ctx.now + NOTICE_BEFORE_SLEEP);
+
+        if is_ready && ends_soon && !record.upkeep.health.pools.is_empty() {
+            ctx.ask_every(Question::Pools(host.clone()), NOTICE_BEFORE_SLEEP);
+        }
+    }
 }
 
 /// The configured votes are read again only when corosync.conf has changed.
