@@ -108,7 +108,10 @@ fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName,
     let mut preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     preferred_hosts.find_map(|host| {
         let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
-        let reasons = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
+        let reasons = desired
+            .reasons
+            .iter()
+            .filter(|reason| reason.brings(guest.vmid) && !reason.is_from_maintenance(ctx.ledger));
         Some((host.clone(), reasons.map(|reason| reason.since).min()?))
     })
 }
