@@ -50,7 +50,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 ))?;
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
                 say(&format!(
-                    "{host} is not tested, because Wake-on-LAN is disabled on its network card."
+                    "{host} is not tested, because its network card will probably not wake it."
                 ))?;
             } else if self.is_free_for_test(&config, &host).await? {
                 tests.extend(preview(&config, &host).await?);
