@@ -232,6 +232,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     (
+        "not_silent_yet/found_off",
+        "{host} was already off when spot started; the test wakes it once spot has seen it off for a minute",
+        "",
+    ),
+    (
         "not_silent_yet/button",
         "{host} may still be shutting down; spot switches it on a minute after it went silent",
         "",
@@ -344,7 +349,7 @@ pub const ROWS: &[Row] = &[
     (
         "not_sent",
         "no wake-up packet can be sent to {host}: {why}",
-        "check interface, broadcast address and credential under `wake:` in the policy",
+        "check the network of the machine that spot runs on, and `wake:` of {host} in its policy; `spot doctor` shows what would work",
     ),
     (
         "outside",

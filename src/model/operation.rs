@@ -102,6 +102,7 @@ pub enum OperationEvent {
 pub struct Operation {
     pub id: OperationId,
     pub purpose: Move,
+    /// When it began. A wake whose first packets could not be sent begins anew when one leaves.
     pub since: Timestamp,
     pub stage: OperationStage,
     pub in_flight: BTreeMap<RequestId, InFlight>,
@@ -217,6 +218,12 @@ impl Operation {
         self.stage == OperationStage::Open
     }
 
+    /// Why nothing was sent, if this is a wake by packets alone of which none has left.
+    pub fn why_nothing_sent(&self) -> Option<&str> {
+        let is_by_packets = self.ways.iter().all(|attempt| attempt.way == crate::PACKET);
+        self.send_error.as_deref().filter(|_| is_by_packets && self.fingerprint.is_none())
+    }
+
     /// The operation after `event`.
     ///
     /// An ended operation still accepts answers and outcomes of its requests in flight, because
@@ -254,8 +261,9 @@ impl Operation {
                             Some(step) => step.fingerprint.clone(),
                             None => WolTarget::fingerprint(targets),
                         };
+                        let asked = *asked;
                         self.in_flight.remove(request_id);
-                        self.record_wake_result(answer, fingerprint);
+                        self.record_wake_result(answer, fingerprint, asked);
                     }
                     Some(asked) if asked.result.is_none() => asked.result = Some(answer.clone()),
                     Some(_) | None => return out_of_order("answered"),
@@ -281,9 +289,12 @@ impl Operation {
     }
 
     /// Records how a round of a wake ended. `fingerprint` is that of the settings it used.
-    fn record_wake_result(&mut self, result: &RequestResult, fingerprint: String) {
+    fn record_wake_result(&mut self, result: &RequestResult, fingerprint: String, at: Timestamp) {
         match result {
             RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
+                if self.why_nothing_sent().is_some() {
+                    self.since = at;
+                }
                 self.settings_changed |=
                     self.fingerprint.as_ref().is_some_and(|known| *known != fingerprint);
                 self.fingerprint = Some(fingerprint);

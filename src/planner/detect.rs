@@ -115,6 +115,7 @@ pub fn changes(
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),
+        proofs::senders_restored(facts),
         with_trusted_clock(upkeep::changes),
     ];
     noticed.into_iter().chain(consequences.into_iter().flatten()).collect()

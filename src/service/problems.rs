@@ -36,6 +36,7 @@ use spot_model::{Here, HostName, Observation, Vmid};
 use spot_planner::ledger::backup_results::JobResult;
 use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::Plan;
+use spot_planner::reasons::{Facts, sender};
 use spot_planner::status::{GuestView, HostView, ModeCode, Problem, Severity, Status};
 use spot_policy::Policy;
 use symptoms::Outcomes;
@@ -81,6 +82,10 @@ struct TrackedProblem {
     /// When a raised warning last explained this problem as one of its symptoms.
     #[serde(default)]
     explained: Option<Timestamp>,
+    /// A wake fails because no packet can be sent. That is over as soon as one can, even if the
+    /// host is no longer needed.
+    #[serde(default)]
+    lacks_sender: bool,
     #[serde(skip)]
     ended: Option<Ended>,
 }
@@ -192,6 +197,8 @@ pub struct ProblemList {
     planned_reboots: PlannedReboots,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
+    /// The hosts that `spot` has no means to wake.
+    unreachable: Vec<HostName>,
     /// The state at the last write to the journal. The list is written again when it differs from
     /// this.
     saved: (Vec<Revision>, SymptomCounts),
@@ -317,10 +324,12 @@ impl ProblemList {
         if reported_causes.has_new_cause(&problem, status.at) {
             problem.raised = Some(status.at);
         }
+        let lacks_sender = causes::lacks_sender(&problem, known, &self.unreachable);
         // A host cannot go off while it has a reason to be on. So after a pause, the grace in which
         // an explained symptom may disappear begins anew.
         let was_paused = known.is_some_and(|known| known.paused_since.is_some());
         let explained = known
+            .filter(|known| known.lacks_sender == lacks_sender)
             .and_then(|known| known.explained)
             .map(|at| if was_paused { status.at } else { at });
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
@@ -336,6 +345,7 @@ impl ProblemList {
             reported_causes,
             is_found: true,
             explained,
+            lacks_sender,
             ended: None,
             problem,
         };
@@ -355,7 +365,19 @@ impl ProblemList {
             // The signal of a guest is reported only while it keeps a host on.
             let is_unread = proof::guest_with_unread_signal(&tracked.problem)
                 .is_some_and(|guest| self.unread_guests.contains(&guest));
-            let proof = if is_unread { Proof::QuietWeek } else { tracked.proof };
+            let can_send_again = tracked.lacks_sender
+                && tracked
+                    .problem
+                    .host
+                    .as_ref()
+                    .is_some_and(|host| !self.unreachable.contains(host));
+            let proof = if is_unread {
+                Proof::QuietWeek
+            } else if can_send_again {
+                Proof::NotFound
+            } else {
+                tracked.proof
+            };
             let ending =
                 proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
             tracked.ended = ending.map(|how| Ended { at: status.at, how });
@@ -438,11 +460,8 @@ impl ProblemList {
 
     /// Whether an open warning explains this finding. If so, that is noted.
     fn note_if_explained(&mut self, key: &AlertKey, now: Timestamp) -> bool {
-        let symptom = &self.tracked[key].problem;
-        let is_explained = self
-            .tracked
-            .values()
-            .any(|cause| cause.is_open() && causes::explains(cause, symptom, now));
+        let symptom = &self.tracked[key];
+        let is_explained = self.tracked.values().any(|cause| causes::covers(cause, symptom, now));
         if is_explained && let Some(symptom) = self.tracked.get_mut(key) {
             symptom.explained = Some(now);
         }
@@ -483,6 +502,15 @@ impl ProblemList {
         self.planned_reboots = policy
             .map(|policy| PlannedReboots::find(policy, here, seen, ledger, now))
             .unwrap_or_default();
+        self.unreachable = seen
+            .send_failures
+            .keys()
+            .filter(|host| {
+                let facts = policy.map(|policy| Facts::new(policy, seen, ledger, now));
+                facts.is_some_and(|facts| sender::why_unreachable(&facts, host).is_some())
+            })
+            .cloned()
+            .collect();
         self.unread_guests = self
             .tracked
             .values()

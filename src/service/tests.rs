@@ -1071,7 +1071,7 @@ async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
     home.service.questions.clear();
     let interval = |home: &Fixture| home.service.pace(&Default::default(), &seen, false);
     assert_eq!(interval(&home), pace::BUSY_INTERVAL);
-    home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3 }]);
+    home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3, no_sender: false }]);
     assert_eq!(interval(&home), pace::WAITING_INTERVAL);
 }
 

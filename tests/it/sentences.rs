@@ -139,6 +139,21 @@ fn packets_that_cannot_be_sent_are_reported_at_once_and_not_counted() {
 }
 
 #[test]
+fn a_wake_that_sent_nothing_blames_the_sender() {
+    let blocks = Said::of_story("no-sender-and-a-relay-that-is-down").blocks("wake_failing");
+
+    assert!(!blocks.is_empty());
+    assert!(blocks.iter().all(|block| block.sentence.contains("the relay host1 sent none")));
+}
+
+#[test]
+fn a_guest_is_not_overdue_after_its_update() {
+    let said = Said::of_story("an-update-script-does-not-retire-a-guest");
+
+    assert_eq!(said.lines("has not started on"), Vec::<String>::new());
+}
+
+#[test]
 fn a_reply_names_the_times_and_the_host_of_the_forecast() {
     for (story, expected) in [
         ("min-on-outlasts-a-short-request", &["stays on until 2026-01-05T10:0", "`min_on`"][..]),

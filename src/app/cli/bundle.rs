@@ -538,12 +538,11 @@ impl Bundle {
                 entries.push(Entry::WakeProven { host: host.clone(), print });
             }
         }
-        entries.extend(
-            failed_wakes.iter().map(|(host, attempts)| Entry::WakeFailed {
-                host: host.clone(),
-                attempts: *attempts,
-            }),
-        );
+        entries.extend(failed_wakes.iter().map(|(host, attempts)| Entry::WakeFailed {
+            host: host.clone(),
+            attempts: *attempts,
+            no_sender: false,
+        }));
         entries.extend(stopped_guests.iter().map(|stopped| Entry::GuestStopped {
             guest: stopped.guest,
             kind: stopped.kind,

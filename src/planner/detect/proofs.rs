@@ -10,7 +10,7 @@ use spot_policy::Host;
 
 use super::BOOT_MARGIN;
 use crate::ledger::{Entry, LeaveCause, Presence};
-use crate::reasons::{Facts, wake_card};
+use crate::reasons::{Facts, sender, wake_card};
 
 /// A test wake requires this much silence before the first packet: the host may still have been
 /// shutting down, or booting.
@@ -119,20 +119,43 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
         .collect()
 }
 
+/// The hosts whose last wake failed for lack of a sender, and that can be reached again.
+pub(super) fn senders_restored(facts: &Facts<'_>) -> Vec<Entry> {
+    facts
+        .ledger
+        .hosts
+        .iter()
+        .filter(|(host, record)| {
+            record.awaits_sender && sender::why_unreachable(facts, host).is_none()
+        })
+        .map(|(host, _)| Entry::SenderRestored { host: host.clone() })
+        .collect()
+}
+
 /// What follows from a wake that failed, after so many `attempts`.
 pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32) -> Vec<Entry> {
     let ledger = facts.ledger;
     let record = ledger.host(host);
-    let mut entries = vec![Entry::WakeFailed { host: host.clone(), attempts }];
+    let sent_nothing = ledger.waking(host).and_then(Operation::why_nothing_sent).is_some();
+    // The check of the sender keeps the host on while such a failure lasts. If that check cannot
+    // see the cause, only the loss of the proof does.
+    let no_sender = sent_nothing && sender::why_unreachable(facts, host).is_some();
+    let mut entries = vec![Entry::WakeFailed { host: host.clone(), attempts, no_sender }];
     // A lost host may have no power, and the state of an unseen one is unknown. The cluster rejects
     // one that returns with an old corosync.conf. None of these shows that it does not wake.
     let asleep = record.presence() == Presence::Off && facts.seen.quorate == Some(true);
-    if asleep && ledger.config_version <= record.config_version_at_leave && facts.proven(host) {
+    if asleep
+        && !no_sender
+        && ledger.config_version <= record.config_version_at_leave
+        && facts.proven(host)
+    {
         let why = format!("a wake failed: {why}");
         entries.push(Entry::WakeUnproven { host: host.clone(), why });
     }
     if ledger.test_wakes.contains_key(host) {
-        let why = format!("it failed: {why}; if it is slow to start, raise its `boot_within`");
+        let hint =
+            if sent_nothing { "" } else { "; if it is slow to start, raise its `boot_within`" };
+        let why = format!("it failed: {why}{hint}");
         entries.push(Entry::TestWakeEnded { host: host.clone(), why });
     }
     entries

@@ -122,6 +122,7 @@ impl Ledger {
             | Entry::UpkeepTried { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
+            | Entry::SenderRestored { host }
             | Entry::PowerOffFailed { host, .. }
             | Entry::HookStarted { host, .. }
             | Entry::HookEnded { host, .. }
@@ -253,8 +254,10 @@ impl Ledger {
                 record.macs = macs.clone();
                 record.addresses = addresses.clone();
             }
-            Entry::GuestStateStorage { guest, storage } => {
-                self.guest_mut(*guest).state_storage.clone_from(storage);
+            Entry::GuestStateStorage { guest, storage, onboot } => {
+                let record = self.guest_mut(*guest);
+                record.state_storage.clone_from(storage);
+                record.onboot = *onboot;
             }
             Entry::InventorySeen { inventory, .. } => {
                 self.inventory = Some(inventory.clone());

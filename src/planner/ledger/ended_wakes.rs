@@ -26,6 +26,12 @@ impl EndedWakes {
         self.0.is_empty()
     }
 
+    /// Why the last failed wake sent nothing, if that is how it failed.
+    pub fn why_nothing_sent(&self) -> Option<&str> {
+        let failed = self.0.iter().rfind(|ended| ended.wake.stage == OperationStage::Failed)?;
+        failed.wake.why_nothing_sent()
+    }
+
     pub(super) fn add(&mut self, wake: Operation, ended: Timestamp) {
         self.0.push(EndedWake { wake, ended });
         self.0.drain(..self.0.len().saturating_sub(KEPT));

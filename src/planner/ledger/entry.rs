@@ -539,6 +539,13 @@ pub enum Entry {
     WakeFailed {
         host: HostName,
         attempts: u32,
+        /// No packet has left, and the check of the sender showed why.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        no_sender: bool,
+    },
+    /// Packets can be sent again, so the wakes that failed for lack of a sender no longer count.
+    SenderRestored {
+        host: HostName,
     },
     GuestMoved {
         guest: Vmid,
@@ -733,6 +740,9 @@ pub enum Entry {
     GuestStateStorage {
         guest: Vmid,
         storage: Option<String>,
+        /// It has "Start at boot", so PVE resumes it from there when its host boots.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        onboot: bool,
     },
     /// The guests and storages of a standalone host.
     InventorySeen {

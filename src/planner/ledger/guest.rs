@@ -131,6 +131,9 @@ pub struct GuestRecord {
     /// Where PVE saves its memory, if its rule hibernates it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state_storage: Option<String>,
+    /// Whether it has "Start at boot", if its rule hibernates it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub onboot: bool,
     /// `None`: it was never seen to run.
     pub last: Option<LastGuestEvent>,
     /// `spot` began its last run because a person or a door asked for this very guest.

@@ -160,6 +160,9 @@ pub struct HostRecord {
     pub last_wake_packet: Option<Timestamp>,
     #[serde(skip_serializing_if = "EndedWakes::is_empty")]
     pub ended_wakes: EndedWakes,
+    /// Its last wake failed because no packet could be sent, and that is still impossible.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_sender: bool,
     /// When `spot` last switched a smart plug of the host on again that it had switched off for a
     /// wake. The returning power may start the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -484,7 +487,12 @@ impl HostRecord {
                 self.proof = None;
                 self.unproven_because = Some(why.clone());
             }
-            Entry::WakeFailed { attempts, .. } => {
+            Entry::SenderRestored { .. } => {
+                self.awaits_sender = false;
+                self.failures.remove(&AttemptKind::Wake);
+            }
+            Entry::WakeFailed { attempts, no_sender, .. } => {
+                self.awaits_sender = *no_sender;
                 let failure = Failure { times: *attempts, at, because: None, to: None };
                 self.failures.insert(AttemptKind::Wake, failure);
                 // The wake now includes a pause before its next attempt, so its duration must not

@@ -353,7 +353,13 @@ impl fmt::Display for Entry {
             Entry::WakeVouched { host, .. } => {
                 format!("{host} can be woken, according to its policy")
             }
-            Entry::WakeFailed { host, attempts } => {
+            Entry::SenderRestored { host } => {
+                format!("wake-up packets can be sent to {host} again")
+            }
+            Entry::WakeFailed { host, no_sender: true, .. } => {
+                format!("{host} was not woken, because no packet could be sent")
+            }
+            Entry::WakeFailed { host, attempts, no_sender: false } => {
                 format!("{host} was not seen to wake (attempt {attempts})")
             }
             Entry::GuestMoved { guest, from, to, .. } => {
@@ -480,10 +486,10 @@ impl fmt::Display for Entry {
                 format!("the guest with ID {guest} is called {name}")
             }
             Entry::GuestKnown { guest, name: None, .. } => format!("guest {guest} has no name"),
-            Entry::GuestStateStorage { guest, storage: Some(storage) } => {
+            Entry::GuestStateStorage { guest, storage: Some(storage), .. } => {
                 format!("PVE uses storage {storage} for the saved memory of guest {guest}")
             }
-            Entry::GuestStateStorage { guest, storage: None } => {
+            Entry::GuestStateStorage { guest, storage: None, .. } => {
                 format!("guest {guest} has a device that prevents its hibernation")
             }
             Entry::GuestCards { guest, macs, .. } => {

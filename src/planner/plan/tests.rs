@@ -201,7 +201,11 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
                 Entry::DrainRequested { host, by: "eva".into(), command: None },
             ),
             4 => take(&mut ledger, 1, Entry::TestWakeRequested { host, by: "eva".into() }),
-            5 => take(&mut ledger, 90, Entry::WakeFailed { host, attempts: rng.u32(1..7) }),
+            5 => take(
+                &mut ledger,
+                90,
+                Entry::WakeFailed { host, attempts: rng.u32(1..7), no_sender: false },
+            ),
             6 => {
                 let booted = early;
                 let how = BootCause::Woken;

@@ -43,17 +43,26 @@ pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
         .collect()
 }
 
-/// The entries for the storages that have changed. They are journaled so that a missing permission
-/// is still reported while the host of the VM is off.
+/// The entries for the VMs whose storage or "Start at boot" has changed. Both are journaled, because
+/// they cannot be read while the host of the VM is off.
 pub(crate) fn learned(facts: &Facts<'_>) -> Vec<Entry> {
     hibernating_vms(facts)
         .map(|guest| (guest, storage_of(facts, guest)))
-        .filter(|(guest, storage)| guest.record.state_storage.as_deref() != *storage)
+        .filter(|(guest, storage)| {
+            guest.record.state_storage.as_deref() != *storage
+                || guest.record.onboot != starts_at_boot(facts, *guest)
+        })
         .map(|(guest, storage)| Entry::GuestStateStorage {
             guest: guest.vmid,
             storage: storage.map(str::to_owned),
+            onboot: starts_at_boot(facts, guest),
         })
         .collect()
+}
+
+/// Whether a VM has "Start at boot", with which PVE resumes it when its host boots.
+pub(crate) fn starts_at_boot(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    facts.seen.guest_facts(guest.vmid).map_or(guest.record.onboot, |config| config.onboot)
 }
 
 fn storage_of<'a>(facts: &Facts<'a>, guest: Guest<'a>) -> Option<&'a str> {

@@ -286,9 +286,13 @@ mod tests {
     fn labels_from_outside_are_limited() {
         let mut tally = Counters::default();
         for n in 0..1_000 {
-            tally.record(&Entry::WakeFailed { host: format!("h{n}").as_str().into(), attempts: 1 });
+            tally.record(&Entry::WakeFailed {
+                host: format!("h{n}").as_str().into(),
+                attempts: 1,
+                no_sender: false,
+            });
         }
-        tally.record(&Entry::WakeFailed { host: "h0".into(), attempts: 2 });
+        tally.record(&Entry::WakeFailed { host: "h0".into(), attempts: 2, no_sender: false });
         assert_eq!(tally.hosts.len(), LABELS_AT_MOST);
         assert_eq!(tally.hosts[&HostName::from("h0")].failed_wakes, 2);
     }

@@ -3,6 +3,7 @@
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_messages::problems::Proof;
+use spot_model::HostName;
 use spot_planner::status::{Problem, Severity};
 
 use super::{RECOVERY_GRACE, TrackedProblem};
@@ -21,8 +22,39 @@ pub(super) fn rank(problem: &Problem) -> u8 {
     }
 }
 
-/// Whether the warning `tracked` explains `symptom`, which then needs no notification of its own.
-pub(super) fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool {
+/// Whether `problem` is a wake that fails because its host is among the `unreachable` ones. `known`
+/// is the same problem in the previous turn.
+pub(super) fn lacks_sender(
+    problem: &Problem,
+    known: Option<&TrackedProblem>,
+    unreachable: &[HostName],
+) -> bool {
+    let is_unreachable = problem.host.as_ref().is_some_and(|host| unreachable.contains(host));
+    match problem.code {
+        // It is still found until the next round of packets.
+        BlockCode::NotSent => is_unreachable || known.is_some_and(|known| known.lacks_sender),
+        // A host that has ignored packets before must still be seen to wake.
+        BlockCode::WakeFailing => is_unreachable && known.is_none_or(|known| known.lacks_sender),
+        _ => false,
+    }
+}
+
+/// Whether the owner knows of `cause`, so that `symptom` needs no notification of its own.
+pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) -> bool {
+    if symptom.lacks_sender {
+        return cause.is_open()
+            && !cause.problem.accepted
+            && cause.problem.host == symptom.problem.host
+            && (cause.lacks_sender || cause.problem.code == BlockCode::NoSender);
+    }
+
+    // A failed wake that the warning about the sender has covered still explains what follows.
+    let is_covered = cause.lacks_sender && cause.explained.is_some() && cause.ended.is_none();
+    (cause.is_open() || is_covered) && explains(cause, &symptom.problem, now)
+}
+
+/// Whether the warning `tracked` explains `symptom`.
+fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool {
     use BlockCode::*;
     let TrackedProblem { problem: cause, cause: quoted, proof, .. } = tracked;
     if cause.severity == Severity::Remark {

@@ -163,7 +163,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
                 whose: BackupSelection::Pool("secret-pool".into()),
             }],
         },
-        Entry::WakeFailed { host: "secret-host".into(), attempts: 5 },
+        Entry::WakeFailed { host: "secret-host".into(), attempts: 5, no_sender: false },
         Entry::PolicyRefused { sentence: "git.example.org hunter2".into() },
         Entry::OtherInstanceSeen {
             upid: "UPID:secret-node:ada@example.org:".into(),

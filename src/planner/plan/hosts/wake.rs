@@ -1,7 +1,10 @@
 //! Wakes: when packets are sent, when a wake has failed, and how long the next one waits.
 //!
 //! Packets are sent at 0, 1, 5, 15 and 30 s and then every 30 s, until the host is seen or its
-//! `boot_within` has passed. After each failed wake the pause grows.
+//! `boot_within` has passed. After each failed wake the pause grows. A wake that could send
+//! nothing is repeated as soon as sending may work again.
+
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, about, list, phrase};
@@ -23,6 +26,9 @@ use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
     sender, wake_blocks,
 };
+
+/// The pause after a wake that sent nothing, if only another attempt can show that sending works.
+const UNSENT_RETRIED_AFTER: Duration = Duration::from_mins(1);
 
 #[derive(Default)]
 pub struct WakeOutput {
@@ -252,8 +258,7 @@ fn end_as_failed(
     let because = if let Some(token) = hidden_by_token(ctx, host) {
         format!("spot cannot see whether {host} came up, because PVE refuses the API token {token}")
     } else if let Some(unsent) = sender::failed_send(host, wake)
-        && wake.ways.is_empty()
-        && wake.failed_rounds == wake.wake_rounds
+        && wake.why_nothing_sent().is_some()
     {
         unsent.sentence
     } else if wake.ways.is_empty() {
@@ -264,11 +269,16 @@ fn end_as_failed(
         let ways = list(wake.ways.iter().map(|attempt| &attempt.way));
         format!("{host} did not come up by {ways}")
     };
-    let failure = Failure::again(last_failure(ctx, host, desired), ctx.now, None);
+    // Wakes that sent nothing are not counted together with those that did.
+    let unsent = wake.why_nothing_sent();
+    let unsent_before = ctx.ledger.host(host).ended_wakes.why_nothing_sent();
+    let before =
+        last_failure(ctx, host, desired).filter(|_| unsent.is_some() == unsent_before.is_some());
+    let failure = Failure::again(before, ctx.now, None);
     let entries = wake_failed(ctx, host, &because, failure.times);
     let mut output = StageOutput::ending(wake.id, OperationStage::Failed, because);
     output.entries.extend(entries);
-    if let Err(blocker) = backoff(ctx, host, &failure) {
+    if let Err(blocker) = backoff(ctx, host, &failure, unsent) {
         output.add(StageOutput::objections([&blocker]));
     }
     output
@@ -292,8 +302,12 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     // A wake fails only after enough time and enough packets. Time alone would fail it too early if
     // the clock steps forward.
     let fewest_rounds = settings.boot_within.as_secs() / WAKE_REPEATED_EVERY.as_secs() / 2;
-    let time_is_up = ctx.now >= wake.since + settings.boot_within;
-    if time_is_up && u64::from(wake.wake_rounds) >= fewest_rounds {
+    let deadline = wake.since + settings.boot_within;
+    // Sending may have become possible since the last round.
+    let gets_last_round = wake.why_nothing_sent().is_some()
+        && wake.last_wake_round < Some(deadline)
+        && sender::why_unreachable(ctx, host).is_none();
+    if ctx.now >= deadline && !gets_last_round && u64::from(wake.wake_rounds) >= fewest_rounds {
         return NextWakeAction::Exhausted;
     }
     let due = wake.last_wake_round.map_or(wake.since, |last| last + pause_after(wake.wake_rounds));
@@ -331,9 +345,16 @@ fn may_wake(
     // packet.
     let is_test = sources().any(|source| *source == ReasonSource::TestWake);
     if is_test && let Some(off) = record.off {
-        ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
+        ctx.not_before(off.at + SILENT_FOR, || {
+            if off.by == LeaveCause::BeforeFirstLook {
+                blocked!("not_silent_yet/found_off", host)
+            } else {
+                blocked!("not_silent_yet", host)
+            }
+        })?;
     }
-    last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
+    let unsent = record.ended_wakes.why_nothing_sent();
+    last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed, unsent))
 }
 
 /// When `host` will have been off for its `min_off`. That is unknown if it was already off when
@@ -347,19 +368,30 @@ pub(super) fn end_of_min_off(
     Some(off.at + settings.min_off)
 }
 
-fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResult {
+/// The pause after a `failed` wake. `unsent` says why that wake sent nothing, if so.
+fn backoff(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    failed: &Failure,
+    unsent: Option<&str>,
+) -> PlanResult {
     let times = match failed.times {
         1 => "one attempt".to_owned(),
         many => format!("{many} attempts"),
     };
-    let next_try = failed.until(AttemptKind::Wake);
+    let unreachable = sender::why_unreachable(ctx, host);
+    let next_try = if unsent.is_some() && unreachable.is_none() {
+        failed.at + UNSENT_RETRIED_AFTER
+    } else {
+        failed.until(AttemptKind::Wake)
+    };
     if ctx.set_timer(next_try).has_expired() {
         return Ok(());
     }
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
     let block = if let Some(token) = hidden_by_token(ctx, host) {
         blocked!("wake_failing/token", host, token)
-    } else if let Some(why) = sender::why_unreachable(ctx, host) {
+    } else if let Some(why) = unreachable.as_deref().or(unsent) {
         blocked!("wake_failing/not_sent", host, why)
     } else if may_be_running(ctx, host) {
         blocked!("wake_failing/unseen", host, times)

@@ -13,7 +13,7 @@ use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::backup_resume::{
     ResumeObstacle, due_job, is_hibernated_by_spot, jobs_of, obstacle,
 };
-use crate::reasons::{Blocked, Guest, blocked};
+use crate::reasons::{Blocked, Guest, blocked, state_storage};
 
 /// The next run of a job, and a VM that is hibernated then unless something resumes it.
 #[derive(Clone, Copy)]
@@ -111,7 +111,7 @@ impl Backup<'_> {
         let stays_on = ctx.is_always_on(&guest.host)
             || (ctx.ledger.host(&guest.host).member && at <= ctx.now + NEAR_HORIZON);
 
-        !stays_on && ctx.seen.guest_facts(guest.vmid).is_some_and(|config| config.onboot)
+        !stays_on && state_storage::starts_at_boot(ctx, guest)
     }
 
     /// Whether `spot` resumes the VM for another reason before the job.

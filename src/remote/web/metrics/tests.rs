@@ -80,7 +80,7 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
             because: String::new(),
         },
         Entry::HostReady { host: name(), boot_seconds: Some(95) },
-        Entry::WakeFailed { host: name(), attempts: 1 },
+        Entry::WakeFailed { host: name(), attempts: 1, no_sender: false },
         Entry::HostLeft {
             host: name(),
             leaving,
