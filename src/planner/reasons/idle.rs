@@ -60,6 +60,12 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     (lasts && !is_sent_off).then_some(Reason { until, ..reason })
 }
 
+/// When `lease` ends at the earliest if `host` is idle. `None` if idleness does not end it.
+pub fn earliest_end(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Option<Timestamp> {
+    let idle = idle_rule(facts, host)?;
+    lease.origin.is_open_ended().then(|| lease.since + idle.lasts)
+}
+
 /// The leases and windows that end because their host is idle.
 pub fn over(facts: &Facts<'_>) -> Vec<Entry> {
     facts.policy.hosts().keys().flat_map(|host| ended_by_idleness(facts, host)).collect()
@@ -78,19 +84,21 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
         return Vec::new();
     }
     let counts_from = idleness_counts_from(facts, host, ready);
-    let is_idle_since = |since: Timestamp| {
-        since.max(counts_from) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
-    };
+    if facts.now < counts_from + idle.lasts || Some(facts.now) < host_use.over_at {
+        return Vec::new();
+    }
+
     let leases: Vec<&Lease> = active(facts, host).collect();
     let why = format!("{host} has been idle for {}", about(idle.lasts));
-    let ended_leases =
-        ended(&leases, &|lease| lease.origin.is_open_ended() && is_idle_since(lease.since));
-    let mut entries =
-        Vec::from_iter(ended_leases.map(|lease| lease.ended(host, why.clone(), None)));
+    let is_over =
+        |lease: &Lease| earliest_end(facts, host, lease).is_some_and(|end| end <= facts.now);
+    let mut entries: Vec<_> =
+        ended(&leases, &is_over).map(|lease| lease.ended(host, why.clone(), None)).collect();
+
     let windows = schedule::reasons(facts, host);
     let ends_early = |window: &Reason| {
         let is_open = window.source == ReasonSource::Window && window.guests == GuestScope::All;
-        is_open && is_idle_since(window.since)
+        is_open && window.since + idle.lasts <= facts.now
     };
     if !windows.is_empty() && windows.iter().all(ends_early) {
         entries.push(Entry::pause(host, PausedBy::Idleness, None, None));

@@ -11,7 +11,7 @@ use spot_policy::STAYS_AFTER_GUEST;
 
 use super::facts::{Facts, Guest};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::{door, outage};
+use super::{door, idle, outage, timed};
 use crate::ledger::{Lease, LeaseOrigin, StopCause};
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
@@ -110,6 +110,19 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     // A lease outlasts its end while the clock is in doubt, and nobody knows for how long.
     let until = end(facts, lease).filter(|end| facts.now < *end);
     Reason { until, guests, ..Reason::new(source, sentence, lease.since) }
+}
+
+/// The earliest time at which `spot` itself may cut short the lease behind `given`: because `host`
+/// is idle, or because the schedule of a manually started guest stops that guest.
+pub(crate) fn early_end(facts: &Facts<'_>, host: &HostName, given: &Reason) -> Option<Timestamp> {
+    let lease = active(facts, host).find(|lease| reason(facts, lease) == *given)?;
+    let guest_stops = lease
+        .guest
+        .filter(|_| lease.origin == LeaseOrigin::Start)
+        .and_then(|vmid| timed::scheduled_stop(facts.guest(vmid)?));
+
+    let end = idle::earliest_end(facts, host, lease).into_iter().chain(guest_stops).min()?;
+    Some(end.max(facts.now))
 }
 
 /// How long the host of `guest` stays on for it after it was shut down.

@@ -38,6 +38,12 @@ impl ActivePause {
         matches!(self.by, PausedBy::Command(_) | PausedBy::Booking(_))
     }
 
+    /// Whether it still applies after a request has woken the host. A manual shutdown is over as
+    /// soon as the host is on again.
+    pub fn outlasts_wake(&self) -> bool {
+        self.by != PausedBy::Shutdown
+    }
+
     /// Its end, or the end of time.
     pub fn end(&self) -> Timestamp {
         self.until.unwrap_or(Timestamp::MAX)

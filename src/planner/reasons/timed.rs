@@ -150,8 +150,13 @@ fn runs_until_next_window_ends(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let Some((started, manually)) = guest.record.run_began() else { return false };
     let policy_since = facts.ledger.policy_in_force_since();
     let ran_before_policy = policy_since.is_some_and(|since| started < since + RAN_BEFORE);
-    (manually || ran_before_policy)
-        && own_window_closes(guest, started).is_none_or(|closes| facts.now < closes)
+    (manually || ran_before_policy) && scheduled_stop(guest).is_none_or(|stop| facts.now < stop)
+}
+
+/// When its own schedule ends the present run of `guest`, even if a person has started it.
+pub(super) fn scheduled_stop(guest: Guest<'_>) -> Option<Timestamp> {
+    let (started, _) = guest.record.run_began()?;
+    own_window_closes(guest, started)
 }
 
 /// A restart outside its windows gives a guest only the half hour of notice.

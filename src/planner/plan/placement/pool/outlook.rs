@@ -15,7 +15,7 @@ use super::stay::{
     LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
     may_end_early, was_rebooted_in,
 };
-use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
+use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
@@ -28,8 +28,8 @@ use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_b
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
-    DesiredState, Guest, GuestScope, Reason, ReasonSource, Wish, backup_needs, outage,
-    pause_against, requests, wake_card,
+    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, lease, outage, pause_against,
+    requests, wake_card,
 };
 
 /// Anything whose end is not known is assumed to last for this long at most.
@@ -193,10 +193,8 @@ impl HostOutlook {
 
     /// Adds the pause that is in force, and the times off that are booked.
     fn add_pauses(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
-        // A manual shutdown ends as soon as a request has woken the host.
-        let is_requested =
-            ctx.reasons(host).iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
-        let lasts = |pause: &ActivePause| !(is_requested && pause.by == PausedBy::Shutdown);
+        let is_requested = ctx.reasons(host).iter().any(Reason::commanded);
+        let lasts = |pause: &ActivePause| !is_requested || pause.outlasts_wake();
 
         if let Some(pause) = pauses(ctx, host).into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
@@ -347,11 +345,10 @@ impl ForeseenStay {
         let stay = ForeseenStay { from: reason.since.min(open.from), trust, is_routine, ..open };
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
-            let idle_end = earliest_idle_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
-            let guest_stops = scheduled_stop(ctx, reason).unwrap_or(Timestamp::MAX);
+            let early_end = lease::early_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
             let delay = unknown_upkeep(ctx, host);
             ForeseenStay {
-                earliest_end: stay.earliest_end.min(idle_end).min(guest_stops),
+                earliest_end: stay.earliest_end.min(early_end),
                 latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
                 ..stay
             }
@@ -408,24 +405,6 @@ pub(in crate::plan) fn awaited_guests<'a>(
             && use_state(ctx, *guest) != UseState::Unused
             && in_use::limit(ctx, *guest, sleep).is_some()
     })
-}
-
-/// When `idle:` may end the lease behind `reason`. It never ends one with an explicit end.
-fn earliest_idle_end(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<Timestamp> {
-    let idle = ctx.policy.host(host)?.idle?;
-    let lease = ctx.ledger.host(host).leases.iter().find(|lease| lease.until == reason.until)?;
-    lease.origin.is_open_ended().then(|| ctx.now.max(lease.since + idle.lasts))
-}
-
-/// When its own schedule stops the manually started guest behind `reason`.
-fn scheduled_stop(ctx: &PlanContext<'_>, reason: &Reason) -> Option<Timestamp> {
-    let (ReasonCode::GuestByHand, GuestScope::Only(vmid)) = (&reason.code, &reason.guests) else {
-        return None;
-    };
-
-    let rule = ctx.guest(*vmid)?.rule?;
-    let (open, next) = rule.window_at(ctx.now);
-    open.or(next)?.closes
 }
 
 /// How long upkeep may delay the sleep of a host that has never told what is due.
