@@ -6,6 +6,11 @@ pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} will be on for {length}{end}{guests}", ""),
     ("up/anyway", "to keep {host} on longer than that, give a later time with --until", ""),
+    (
+        "up/idle",
+        "your request ends at {until}; if {host} is idle, it will turn off at {off} or later",
+        "",
+    ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("down", "{host} will {first}stay off until {until}", ""),
     (

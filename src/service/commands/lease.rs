@@ -7,7 +7,7 @@ use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{CommandTag, Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
-use spot_planner::reasons::{ActivePause, pauses};
+use spot_planner::reasons::{ActivePause, idle, pauses};
 use spot_policy::{Host, LONGEST_LEASE};
 
 use super::instructions::until_phrase;
@@ -200,7 +200,7 @@ impl CommandContext<'_> {
         }
         accepted.add(match host.tier {
             Tier::Low => Accepted::saying(format!("{name} is always on").into()),
-            Tier::Medium | Tier::High => self.describe_time_on(name, host, &lease, until),
+            Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
@@ -221,13 +221,7 @@ impl CommandContext<'_> {
     }
 
     /// How long a host is on after a new lease, and what that means for guests.
-    fn describe_time_on(
-        &self,
-        name: &HostName,
-        host: &Host,
-        lease: &Lease,
-        until: Timestamp,
-    ) -> Accepted {
+    fn describe_time_on(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Accepted {
         let now = self.now.civil;
         let guests = if self.ledger.host(name).drained().is_some() {
             text!(REPLIES, "up/drained", host = name)
@@ -244,18 +238,28 @@ impl CommandContext<'_> {
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
 
-        let TimeOn { end, hint } = if host.idle.is_some() && lease.origin.is_open_ended() {
-            TimeOn { end: " (it may turn off sooner if it is idle)".to_owned(), hint: None }
-        } else {
-            self.forecast
-                .and_then(|forecast| forecast.time_on(name, until))
-                .unwrap_or_else(|| TimeOn::until(until, false))
-        };
+        if let Some(off) = self.power_off_if_idle(name, lease).filter(|off| *off < until) {
+            let end = " unless it is idle";
+            let mut accepted =
+                Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
+            accepted.sentences.push(text!(REPLIES, "up/idle", host = name, until, off));
+            return accepted;
+        }
 
+        let TimeOn { end, hint } = self
+            .forecast
+            .and_then(|forecast| forecast.time_on(name, until))
+            .unwrap_or_else(|| TimeOn::until(until, false));
         let mut accepted = Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
         // A request for a guest has its use also on a host that is on anyway.
         accepted.afterwards.extend(hint.filter(|_| lease.guest.is_none()));
         accepted
+    }
+
+    /// When a host goes off at the earliest, if idleness can end its new `lease`.
+    fn power_off_if_idle(&self, name: &HostName, lease: &Lease) -> Option<Timestamp> {
+        let end = idle::earliest_end(&self.facts()?, name, lease)?;
+        self.forecast.map_or(Some(end), |forecast| forecast.earliest_power_off(name, end))
     }
 
     /// Whether a guest on another host prefers this one to that.

@@ -80,6 +80,11 @@ impl<'a> CommandForecast<'a> {
         })
     }
 
+    /// The earliest time at which `host` may go off, but not before `from`.
+    pub(super) fn earliest_power_off(&self, host: &HostName, from: Timestamp) -> Option<Timestamp> {
+        Some(hours_in(&self.outlook, self.after, host)?.power_off_after(from).earliest)
+    }
+
     /// The first time off of `host` that does not begin before `from`.
     pub(super) fn time_off(&self, host: &HostName, from: Timestamp) -> Option<TimeOff> {
         let hours = hours_in(&self.outlook, self.after, host)?;

@@ -15,6 +15,39 @@ fn keeping_a_host_on_for_longer() {
     scene.matches("keep-on");
 }
 
+#[test]
+fn a_host_that_turns_off_when_idle() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - { at: Mon 16:35, policy: { hosts: { host3: { idle: { below: 5%, for: 30m } } } } }",
+    );
+    scene.at("Mon 18:00", "host3 is off, and has `idle:`");
+    confirmation(&mut scene, "/ask/up/host3");
+    confirmation(&mut scene, "/ask/up/host3?hours=2");
+    scene.matches("idle-host");
+}
+
+#[test]
+fn a_film_that_outlasts_the_window() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 21:30\nends: Tue 01:00
+events:
+  - at: Mon 21:35
+    policy: { guests: [{ match: { vmid: [201, 202, 301] }, otherwise: shutdown, in_use: wait }] }
+  - { at: Mon 22:00, load: { guest: 201, cpu: 60% } }
+  - { at: Mon 23:40, load: { guest: 201, cpu: 1% } }",
+    );
+    for (time, heading) in
+        [("Mon 23:20", "only a film keeps host2 on"), ("Mon 23:50", "the film has ended")]
+    {
+        scene.at(time, heading);
+        scene.spot("why host2");
+        cards(&mut scene, "/");
+    }
+    scene.matches("late-film");
+}
+
 /// An evening on which a person creates and starts a VM. No rule matches it.
 fn with_a_new_vm(more_rules: &str) -> Scene {
     Scene::start(&format!(
