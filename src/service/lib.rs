@@ -377,6 +377,9 @@ impl<S: Backend> Service<S> {
             vote_outlook: plan.vote_outlook.clone(),
             upkeep: plan.upkeep.iter().map(Into::into).collect(),
         };
+        if !entries.is_empty() {
+            self.sleep_forecasts.forget_delays();
+        }
         self.sleep_forecasts.add_to(&mut published);
         let published = Arc::new(published);
         self.log_and_broadcast(&entries);

@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use spot_backend::Secret;
 use spot_model::HostName;
 use spot_planner::status::{ModeCode, Status, escaped};
+use spot_service::alerts::announced_power_off;
 use spot_service::{Command, CommandReply, LinkKey, Submission};
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -37,7 +38,9 @@ impl ExtraHourOffer {
         }
         let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
         let goes_off = match alert.key.topic {
-            AlertTopic::Sleeps => host.reasons_end(),
+            AlertTopic::Sleeps => {
+                announced_power_off(host, status).map(|(time, _)| time).or(host.reasons_end())
+            }
             AlertTopic::Lost if status.standalone && host.node.is_some() => None,
             _ => return None,
         };

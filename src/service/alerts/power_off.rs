@@ -8,7 +8,7 @@ use spot_messages::{BlockCode, ReasonCode, StateCode, list};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::plan::SleepVerdict;
 use spot_planner::plan::hosts::coming_sleeps::{
-    END_OF_USE_ANNOUNCED, has_use_ceased, is_end_announced,
+    END_OF_USE_ANNOUNCED, ExpectedPowerOff, has_use_ceased, is_end_announced,
 };
 use spot_planner::status::week::time_words;
 use spot_planner::status::{
@@ -28,6 +28,8 @@ enum Prospect<'s> {
     NoLongerNeeded,
     /// The host goes off, and has a reason to be on until then.
     ReasonEnds,
+    /// The host goes off later, at a time that the forecast knows.
+    Delayed { by: &'s str },
     /// Its guests will have no other place once all windows and leases have ended.
     MayCarryGuests,
     /// The cluster is expected to need its vote by then.
@@ -64,7 +66,10 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestam
         Prospect::NoLongerNeeded | Prospect::ReasonEnds => {
             // The end of a use moves only if that use begins again.
             let is_binding = announcement.is_certain() || announcement.has_use_ceased();
-            is_binding.then(|| (announcement.end, announcement.confirmed_after()))
+            is_binding.then(|| (announcement.time(), announcement.confirmed_after()))
+        }
+        Prospect::Delayed { .. } => {
+            announcement.is_certain().then(|| (announcement.time(), announcement.confirmed_after()))
         }
         Prospect::MayCarryGuests
         | Prospect::MayGetVote
@@ -119,10 +124,20 @@ impl<'s> Announcement<'s> {
             .any(|over_at| self.status.at + END_OF_USE_ANNOUNCED < over_at && over_at <= self.end)
     }
 
+    fn forecast(&self) -> Option<&'s ExpectedPowerOff> {
+        self.status.coming_sleeps.get(&self.host.name)?.forecast.as_ref()
+    }
+
+    /// When the host goes off, or does so at the earliest.
+    fn time(&self) -> Timestamp {
+        self.forecast().map_or(self.end, |forecast| forecast.at)
+    }
+
     fn is_certain(&self) -> bool {
-        let is_limit_of_use = self.reason.code == ReasonCode::AtWork && !self.has_use_ceased();
-        let sleep = self.status.coming_sleeps.get(&self.host.name);
-        is_limit_of_use || sleep.is_none_or(|sleep| !sleep.may_come_later)
+        let is_limit_of_use = self.reason.code == ReasonCode::AtWork
+            && !self.has_use_ceased()
+            && self.time() == self.end;
+        is_limit_of_use || self.forecast().is_none_or(|forecast| forecast.is_certain)
     }
 
     /// Whether the host is on for a guest, and that guest was shut down.
@@ -176,14 +191,21 @@ impl<'s> Announcement<'s> {
         let name = &self.host.name;
         let mut forecasts = self.status.forecasts.iter();
         let staying = forecasts.find(|forecast| forecast.host == *name && forecast.stays);
+        let delayed_by = self.forecast().and_then(|forecast| forecast.delayed_by.as_deref());
+        let outlasts_delay = |block: &BlockView| {
+            delayed_by.is_none() || block.end().is_none_or(|end| self.time() < end)
+        };
+
         if let Some(forecast) = staying {
             Prospect::GuestStays { why: &forecast.sentence }
-        } else if let Some(block) = self.delay() {
+        } else if let Some(block) = self.delay().filter(outlasts_delay) {
             Prospect::MayWait(block)
         } else if self.status.night.iter().any(|carrier| carrier.host == *name) {
             Prospect::MayCarryGuests
         } else if self.status.coming_sleeps.get(name).is_some_and(|sleep| sleep.may_get_vote) {
             Prospect::MayGetVote
+        } else if let Some(by) = delayed_by {
+            Prospect::Delayed { by }
         } else if self.reason.code == ReasonCode::Notice {
             Prospect::NoLongerNeeded
         } else {
@@ -222,7 +244,7 @@ impl<'s> Announcement<'s> {
     fn wording(&self) -> Wording {
         let name = &self.host.name;
         let until = format!("{:.0}", self.end);
-        let time = time_words(self.end, self.is_certain());
+        let time = time_words(self.time(), self.is_certain());
         let to_keep_on = |sentence| Wording { sentence, remedy: self.how_to_keep_it_on() };
         match self.prospect() {
             Prospect::NoLongerNeeded => {
@@ -231,6 +253,9 @@ impl<'s> Announcement<'s> {
             Prospect::ReasonEnds => to_keep_on(format!(
                 "{name} will be powered off at {time}. It is on because {}",
                 self.reason.sentence
+            )),
+            Prospect::Delayed { by } => to_keep_on(format!(
+                "{name} stays on after {until} ({by}), and will be powered off at {time}"
             )),
             Prospect::MayCarryGuests => to_keep_on(format!(
                 "{name} is due to be powered off at {until}, but it may have to stay on for guests \

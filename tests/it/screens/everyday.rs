@@ -29,6 +29,20 @@ events:
 }
 
 #[test]
+fn a_warning_names_the_end_of_min_on() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - { at: Mon 16:35, policy: { hosts: { host3: { min_on: 90m, lease: 1h } } } }
+  - { at: Mon 18:00, press: host3 }",
+    );
+    scene.at("Mon 18:45", "the power button gave host3 one hour, but its `min_on` is longer");
+    scene.notifications();
+    scene.spot("why host3");
+    scene.matches("warning-min-on");
+}
+
+#[test]
 fn a_film_that_outlasts_the_window() {
     let mut scene = Scene::start(
         "home: three-tiers\nbegins: Mon 21:30\nends: Tue 01:00

@@ -48,12 +48,22 @@ pub struct ComingSleep {
     pub may_get_vote: bool,
     /// The guests that are in use, and for which the power-off waits if their use goes on.
     pub awaited_guests: Vec<Vmid>,
-    /// According to the forecast, the host may stay on for longer. The service fills this in.
-    pub may_come_later: bool,
+    /// When the host really goes off. The service fills this in.
+    pub forecast: Option<ExpectedPowerOff>,
     /// The verdict is reused until this time.
     next_read: Timestamp,
     /// Since when answers have been missing, if any are.
     asked_at: Option<Timestamp>,
+}
+
+/// The time of a power-off according to the forecast.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExpectedPowerOff {
+    /// The earliest time, unless it is certain.
+    pub at: Timestamp,
+    pub is_certain: bool,
+    /// What keeps the host on until then, if its present reasons end earlier.
+    pub delayed_by: Option<String>,
 }
 
 impl ComingSleep {
@@ -63,7 +73,7 @@ impl ComingSleep {
             follows_window: false,
             may_get_vote: false,
             awaited_guests: Vec::new(),
-            may_come_later: false,
+            forecast: None,
             next_read,
             asked_at: None,
         }
