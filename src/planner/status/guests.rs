@@ -176,7 +176,7 @@ pub struct ForecastView {
     pub why: String,
     /// `it will be shut down when host3 turns off`
     pub then: String,
-    /// Both in one sentence, followed by the `remedy` if there is one.
+    /// Both in one sentence.
     pub sentence: String,
     /// The shortest fix; absent unless it keeps its host on because it has no rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -188,18 +188,12 @@ pub struct ForecastView {
 
 impl From<&Forecast> for ForecastView {
     fn from(forecast: &Forecast) -> ForecastView {
-        let sentence = match &forecast.remedy {
-            Some(remedy) => {
-                format!("{}. {}", forecast.sentence(), spot_messages::with_capital(remedy))
-            }
-            None => forecast.sentence(),
-        };
         ForecastView {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.to_string(),
             then: forecast.consequence.clone(),
-            sentence,
+            sentence: forecast.sentence(),
             remedy: forecast.remedy.clone(),
             stays: !forecast.stops,
         }

@@ -219,7 +219,10 @@ fn stopped_by(cause: StopCause) -> &'static str {
 
 fn when_host_sleeps(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     if let Some(forecast) = ctx.status().forecasts.iter().find(|known| known.guest == guest.vmid) {
-        return ctx.sentence(&forecast.sentence);
+        return html! {
+            (ctx.sentence(&forecast.sentence))
+            @if let Some(remedy) = &forecast.remedy { " " (ctx.sentence(remedy)) }
+        };
     }
     let rule = guest.rule.as_ref();
     let may_move =

@@ -12,7 +12,7 @@ use spot_planner::plan::hosts::coming_sleeps::{
 };
 use spot_planner::status::week::time_words;
 use spot_planner::status::{
-    BlockView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
+    BlockView, ForecastView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
 };
 
 use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, event_alert};
@@ -37,7 +37,7 @@ enum Prospect<'s> {
     /// Its power-off would have to wait for this block.
     MayWait(BlockView),
     /// One of its guests cannot leave.
-    GuestStays { why: &'s str },
+    GuestStays(&'s ForecastView),
 }
 
 /// A power-off that is due to be announced.
@@ -74,7 +74,7 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestam
         Prospect::MayCarryGuests
         | Prospect::MayGetVote
         | Prospect::MayWait(_)
-        | Prospect::GuestStays { .. } => None,
+        | Prospect::GuestStays(_) => None,
     }
 }
 
@@ -197,7 +197,7 @@ impl<'s> Announcement<'s> {
         };
 
         if let Some(forecast) = staying {
-            Prospect::GuestStays { why: &forecast.sentence }
+            Prospect::GuestStays(forecast)
         } else if let Some(block) = self.delay().filter(outlasts_delay) {
             Prospect::MayWait(block)
         } else if self.status.night.iter().any(|carrier| carrier.host == *name) {
@@ -268,12 +268,14 @@ impl<'s> Announcement<'s> {
                 "{name} is not needed after {until}, but its power-off may have to wait: {}",
                 block.sentence
             )),
-            Prospect::GuestStays { why } => Wording {
-                sentence: format!("{name} is due to be powered off at {until}, but {why}"),
-                remedy: format!(
-                    "to let {name} sleep, shut that guest down; `spot why {name}` shows the other \
-                     remedies"
-                ),
+            Prospect::GuestStays(ForecastView { sentence, remedy, .. }) => Wording {
+                sentence: format!("{name} is due to be powered off at {until}, but {sentence}"),
+                remedy: remedy.clone().unwrap_or_else(|| {
+                    format!(
+                        "to let {name} sleep, shut that guest down; `spot why {name}` shows the \
+                         other remedies"
+                    )
+                }),
             },
         }
     }
