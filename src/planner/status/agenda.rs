@@ -133,8 +133,11 @@ fn signal_sentences(rule: &Rule) -> Vec<String> {
         sentences.push(format!("policy {policy} switches it on{during} when {condition}"));
     }
     if let Some(pause) = &rule.rest_when {
-        let paused = if pause.over_leases { "its schedule and its leases" } else { "its schedule" };
-        sentences.push(format!("policy {policy} pauses {paused} when {}", pause.is));
+        let requests = if pause.over_leases { "even if" } else { "unless" };
+        sentences.push(format!(
+            "policy {policy} keeps it off when {}, {requests} it is requested",
+            pause.is
+        ));
     }
     sentences
 }

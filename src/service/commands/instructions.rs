@@ -146,9 +146,9 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
     let until = until_phrase(lease.until);
     match (lease.origin, lease.guest) {
         (LeaseOrigin::Start, Some(guest)) => {
-            format!("the time for which the manual start of guest {guest} keeps {host} on").into()
+            format!("the automatic request for {host} (guest {guest} was started manually)").into()
         }
-        (LeaseOrigin::Door, _) => format!("the time for which {by} keeps {host} on").into(),
+        (LeaseOrigin::Door, _) => format!("the automatic request for {host} by {by}").into(),
         (
             LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock,
             guest,
@@ -176,7 +176,7 @@ pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -
     if guests.len() > 1 {
         let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
         descriptions.push(
-            format!("the time for which the manual starts of {guests} keep {host} on").into(),
+            format!("the automatic requests for {host} ({guests} were started manually)").into(),
         );
     } else if let Some(lease) = started.first() {
         descriptions.push(describe_lease(host, lease, reader));

@@ -63,12 +63,16 @@ impl HostHours {
         &cause.unwrap_or(wake).sentence
     }
 
-    /// What keeps the host on for the longest part of the time between `from` and `until`.
+    /// What keeps the host on for the longest part of the time between `from` and `until`. The
+    /// wait for a window explains less than that window, however short it is.
     pub fn main_cause(&self, from: Timestamp, until: Timestamp) -> Option<&str> {
         self.periods
             .iter()
             .filter(|period| from <= period.until && period.from < until)
-            .max_by_key(|period| period.until.min(until).duration_since(period.from.max(from)))
+            .max_by_key(|period| {
+                let length = period.until.min(until).duration_since(period.from.max(from));
+                (length.is_positive() && period.kind != OnKind::Switching, length)
+            })
             .map(|period| period.sentence.as_str())
     }
 
