@@ -131,8 +131,8 @@ pub const ROWS: &[Row] = &[
         "{host} has no request of yours, only {leases}",
         "to end that anyway: [spot undo {host} --yes]",
     ),
-    ("in_use", "{host} is on because of {leases}", "[spot undo {host}] first"),
-    ("in_use/others", "{host} is on because of {leases}", "[spot undo {host} --yes] first"),
+    ("in_use", "{host} is on because of {leases}", "[spot release {host}] first"),
+    ("in_use/others", "{host} is on because of {leases}", "[spot release {host} --yes] first"),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),
     (
         "job/unchecked",

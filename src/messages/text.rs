@@ -24,6 +24,7 @@ pub enum Verb {
     Undo,
     /// `spot undo HOST --from TIME`
     CancelBooking,
+    Release,
     Drain,
     Undrain,
     Freeze,
@@ -32,9 +33,9 @@ pub enum Verb {
 }
 
 impl Verb {
-    pub const ALL: [Verb; 8] = {
+    pub const ALL: [Verb; 9] = {
         use Verb::*;
-        [Up, Down, Undo, Drain, Undrain, Freeze, Unfreeze, TestWake]
+        [Up, Down, Undo, Release, Drain, Undrain, Freeze, Unfreeze, TestWake]
     };
 
     /// Its name on the command line.
@@ -43,6 +44,7 @@ impl Verb {
             Verb::Up => "up",
             Verb::Down => "down",
             Verb::Undo | Verb::CancelBooking => "undo",
+            Verb::Release => "release",
             Verb::Drain => "drain",
             Verb::Undrain => "undrain",
             Verb::Freeze => "freeze",

@@ -26,7 +26,7 @@ impl From<Verb> for HostAction {
         match verb {
             Verb::Up => HostAction::Up,
             Verb::Down => HostAction::Down,
-            Verb::Undo | Verb::CancelBooking => HostAction::Release,
+            Verb::Undo | Verb::CancelBooking | Verb::Release => HostAction::Release,
             Verb::Drain => HostAction::Drain,
             Verb::Undrain => HostAction::Undrain,
             Verb::Freeze => HostAction::Freeze,

@@ -195,3 +195,26 @@ async fn no_wake_is_announced_before_the_end_of_a_time_off() {
         assert!(wake.sentence.starts_with("wakes at 2026-11-23T08:00"), "{}", wake.sentence);
     }
 }
+
+#[tokio::test]
+async fn the_remedy_of_a_refused_test_wake_ends_all_requests() {
+    let test_wake = || Command::TestWake { host: "host3".into() };
+    for (second_user, remedy) in
+        [("anna", "spot release host3 first"), ("bert", "spot release host3 --yes first")]
+    {
+        let mut home = Fixture::started(Mode::Act).await;
+        home.ask(up("host3")).await;
+        let mut shorter = up("host3");
+        if let Command::Up { for_seconds, .. } = &mut shorter {
+            *for_seconds = Some(3_600);
+        }
+        home.ask_by(second_user, shorter, false).await;
+
+        let refusal = reply_text(home.ask(test_wake()).await.0);
+        assert!(refusal.contains(remedy), "{refusal}");
+
+        home.ask_as(Command::Release { host: "host3".into() }, remedy.contains("--yes")).await;
+        let reply = reply_text(home.ask(test_wake()).await.0);
+        assert!(reply.starts_with("taken"), "{reply}");
+    }
+}
