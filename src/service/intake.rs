@@ -7,11 +7,8 @@ use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Knock, Mode, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
-use spot_planner::reasons::foreign_backups::ForeignBackups;
 use spot_planner::reasons::{Facts, end_now};
-use spot_planner::status::{
-    CommandPreview, PlanView, Published, Status, booking_effects, mode_word,
-};
+use spot_planner::status::{CommandPreview, Published, booking_effects, mode_word};
 use spot_planner::{detect, plan};
 use spot_policy::Policy;
 
@@ -314,7 +311,7 @@ impl<S: Backend> Service<S> {
         sentences.extend(missed);
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
-        let plan = Box::new(PlanView::of(&plan, &published.status));
+        let plan = Box::new(published.plan);
         Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends })
     }
 
@@ -336,14 +333,9 @@ impl<S: Backend> Service<S> {
         end_now(&mut previous_turn.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &previous_turn);
 
-        let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
-        let published = Published {
-            policy: self.policy.as_ref().map(|in_force| in_force.policy.clone()),
-            backups: ForeignBackups { policy, seen, ledger: &ledger }.runs(now.civil),
-            vote_outlook: plan.vote_outlook.clone(),
-            upkeep: plan.upkeep.iter().map(Into::into).collect(),
-            ..Published::unplanned(Status { at: now.civil, ..status })
-        };
+        let mut published = self.describe(&plan, seen, &ledger, now);
+        // The observation may be older than the command.
+        published.status.at = now.civil;
         Ok(Forecast { ledger, previous_turn, plan, published })
     }
 }

@@ -69,7 +69,8 @@ use spot_backend::Backend;
 use spot_backend::revision::Reachability;
 use spot_model::{Door, GuestActivity, Here, HostName, Mac, Mode, Moment, Observation, Question};
 use spot_planner::detect::Interruptions;
-use spot_planner::plan::PreviousTurn;
+use spot_planner::ledger::Ledger;
+use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::foreign_backups::ForeignBackups;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::status::{
@@ -336,21 +337,39 @@ impl<S: Backend> Service<S> {
         }
     }
 
+    /// The status after `plan`, and what the hours of the hosts are worked out from. A turn adds the
+    /// rest before it publishes this.
+    fn describe(&self, plan: &Plan, seen: &Observation, ledger: &Ledger, now: Moment) -> Published {
+        let policy = self.policy.as_ref().map(|in_force| in_force.policy.clone());
+        let status = Status::of(policy.as_deref(), seen, ledger, plan, &self.service_state());
+        let backups = match policy.as_deref() {
+            Some(policy) => ForeignBackups { policy, seen, ledger }.runs(now.civil),
+            None => Vec::new(),
+        };
+
+        Published {
+            plan: PlanView::of(plan, &status),
+            stopped: stopped_guests(policy.as_deref(), seen, ledger, &status.guests),
+            status,
+            policy,
+            backups,
+            templates: templates(seen),
+            tally: Counters::default(),
+            links: ledger.links.clone(),
+            vote_outlook: plan.vote_outlook.clone(),
+            upkeep: plan.upkeep.iter().map(Into::into).collect(),
+        }
+    }
+
     fn publish(&mut self, seen: Observation, result: turn::TurnResult) -> TurnReport {
         let turn::TurnResult { plan, requests_sent, pace } = result;
         let now = self.backend.now();
         let ledger = self.store.ledger();
-        let service_state = self.service_state();
-        let policy = self.policy.as_ref().map(|in_force| in_force.policy.clone());
-        let mut status = Status::of(policy.as_deref(), &seen, ledger, &plan, &service_state);
+        let mut published = self.describe(&plan, &seen, ledger, now);
+
+        let Published { status, policy, stopped, .. } = &mut published;
         status.energy = self.energy.view(ledger, self.settings.price.as_ref());
-        let plan_view = PlanView::of(&plan, &status);
-        let backups = match policy.as_deref() {
-            Some(policy) => ForeignBackups { policy, seen: &seen, ledger }.runs(now.civil),
-            None => Vec::new(),
-        };
-        let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
-        self.list_problems(&mut status, &plan, &seen, &stopped);
+        self.list_problems(status, &plan, &seen, stopped);
         let entries = self.store.take_new_entries();
         status.commands = self.commands.update(&commands::TurnSnapshot {
             policy: policy.as_deref(),
@@ -365,18 +384,8 @@ impl<S: Backend> Service<S> {
         for stored in &entries {
             self.tally.record(&stored.entry);
         }
-        let mut published = Published {
-            status,
-            plan: plan_view,
-            policy,
-            backups,
-            stopped,
-            templates: templates(&seen),
-            tally: self.tally.clone(),
-            links: self.store.ledger().links.clone(),
-            vote_outlook: plan.vote_outlook.clone(),
-            upkeep: plan.upkeep.iter().map(Into::into).collect(),
-        };
+        published.tally = self.tally.clone();
+
         if !entries.is_empty() {
             self.sleep_forecasts.forget_delays();
         }
