@@ -305,7 +305,11 @@ fn entry_of_beginning_wake(
     let reasons = ctx.reasons(host);
     let is_only_ahead =
         !reasons.is_empty() && reasons.iter().all(|reason| reason.source == ReasonSource::Ahead);
-    if ctx.ledger.host(host).member || !has_sent_packets || !is_only_ahead {
+    // A pause ends with the wake for the next window, even if an earlier window is still open.
+    // Without a fixed lead, a quick boot would shorten the lead and bring the pause back.
+    let ends_pause = ctx.ledger.host(host).pauses.iter().any(|pause| pause.until.is_none())
+        && reasons.iter().any(|reason| reason.source == ReasonSource::Ahead);
+    if ctx.ledger.host(host).member || !has_sent_packets || !(is_only_ahead || ends_pause) {
         return None;
     }
     let estimate = estimate(ctx, host, settings)?;
