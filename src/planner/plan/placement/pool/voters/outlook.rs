@@ -359,7 +359,8 @@ impl VoteOutlook {
             if is_cheaper_voter_sent_off && stays_off() {
                 priority = VoterPriority::LastResort;
             }
-            is_cheaper_voter_sent_off |= priority == VoterPriority::SentOff;
+            is_cheaper_voter_sent_off |=
+                matches!(priority, VoterPriority::SentOff | VoterPriority::SentOffWithoutVote);
             ranked.push(RankedCandidate { voter, priority, stay: ready.stay, was_on, was_voter });
         }
         ranked

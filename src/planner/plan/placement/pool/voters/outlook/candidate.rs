@@ -24,8 +24,11 @@ pub(super) enum VoterPriority {
     Costs(u64),
     /// It is on, and is taken only if no other host can vote.
     Unsuitable,
-    /// It is on, but its owner wants it off.
+    /// It has the vote, but its owner wants it off.
     SentOff,
+    /// Its owner wants it off, and it has passed its vote on. It does not get it back from another
+    /// host that was sent off.
+    SentOffWithoutVote,
     /// It is off, and is not woken only to replace a cheaper voter that was sent off.
     LastResort,
 }
@@ -148,7 +151,11 @@ impl CandidateState<'_> {
     ) -> Option<VoterPriority> {
         let is_on = self.was_voter || host.stay.has_reason_besides_vote();
         if is_on && host.instruction == Some(Instruction::GoOff) {
-            return Some(VoterPriority::SentOff);
+            return Some(if self.was_voter {
+                VoterPriority::SentOff
+            } else {
+                VoterPriority::SentOffWithoutVote
+            });
         }
         let vote_cost = vote_cost(host, turns_allowed);
         if vote_cost == VoteCost::Free {
