@@ -266,6 +266,13 @@ impl<'p> Outlook<'p> {
                 Wakes::Never,
             ));
         }
+        // The guests may have left by then, so only the late forecast waits for their backup.
+        if ending == Ending::Late {
+            claims.extend(outlook.waits_for_backups.iter().map(|wait| {
+                let times = wait.start..wait.end + ASSUMED_BACKUP;
+                OnClaim::new(times, OnKind::Blocked, "a backup of its guests is due", Wakes::Never)
+            }));
+        }
         if let Some((kind, why)) = &outlook.obstacle {
             claims.push(throughout(*kind, why, Wakes::Never));
         }

@@ -1,5 +1,6 @@
 //! Backups that run or are about to begin. They keep a host on, and a guest where it is.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -121,6 +122,27 @@ pub fn backup_soon_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> 
     let covers_guests = |job: &BackupJob| covers_guests_of(ctx, host, job);
     let (job, due) = next_run(ctx, &ctx.ledger.backups.jobs, within, &covers_guests)?;
     Some(Blocker::Lasting(blocked!("backup_soon", host, job = job.id, at = format!("{due:.0}"))))
+}
+
+/// The times before the next backups of its guests in which `host` does not begin a sleep. Each ends
+/// when its backup starts.
+pub fn waits_for_backups(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Range<Timestamp>> {
+    if ctx
+        .policy
+        .host(host)
+        .is_none_or(|settings| settings.uninhibited.contains(&Inhibitor::Backups))
+    {
+        return Vec::new();
+    }
+
+    ctx.ledger
+        .backups
+        .jobs
+        .iter()
+        .filter(|job| job.enabled && covers_guests_of(ctx, host, job))
+        .filter_map(|job| job.next_run)
+        .map(|starts| starts - BACKUP_AWAITED_WITHIN..starts)
+        .collect()
 }
 
 pub(super) type JobFilter<'a> = &'a dyn Fn(&BackupJob) -> bool;

@@ -16,6 +16,7 @@ use super::stay::{
     may_end_early, was_rebooted_in,
 };
 use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
+use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
@@ -61,6 +62,8 @@ pub struct HostOutlook {
     pub end_of_min_on: Option<Timestamp>,
     /// Its sleep would wait for a backup that runs now.
     pub has_running_backup: bool,
+    /// The times in which its sleep would wait for a backup to start.
+    pub waits_for_backups: Vec<Range<Timestamp>>,
     /// Its present reasons and its bookings.
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
@@ -176,6 +179,7 @@ impl HostOutlook {
             has_running_backup: is_on
                 && !settings.uninhibited.contains(&Inhibitor::Backups)
                 && is_backup_running(ctx, host),
+            waits_for_backups: waits_for_backups(ctx, host),
             stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
             may_be_broken,
             drain_time: if has_migrating_guests(ctx, host) {
