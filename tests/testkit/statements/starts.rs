@@ -40,8 +40,13 @@ impl GuestStarts {
         let is_rested = |guest: &GuestView| {
             guest.stop_record.as_ref().is_some_and(|stopped| stopped.how == StopCause::ByPolicy)
         };
-        let asked = guests.filter(|guest| guest.asked.is_some() && !is_rested(guest));
-        let asked = asked.map(|guest| guest.vmid);
+        // So does a drain of its host.
+        let is_drained = |guest: &GuestView| {
+            turn.published.status.hosts.iter().any(|host| host.name == guest.host && host.draining)
+        };
+        let asked = guests
+            .filter(|guest| guest.asked.is_some() && !is_rested(guest) && !is_drained(guest))
+            .map(|guest| guest.vmid);
         let since = |vmid| (vmid, self.waiting.get(&vmid).copied().unwrap_or(now));
         self.waiting = asked.filter(|vmid| is_left_waiting(*vmid, turn)).map(since).collect();
     }
