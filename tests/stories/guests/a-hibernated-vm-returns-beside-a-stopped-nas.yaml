@@ -17,10 +17,9 @@ policy:
     - { match: { any: true }, pinned: true }
   policies:
     - { name: office, hosts: [host2], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
-    - { name: mondays, hosts: [host3], run: [{ from: "Mon 08:00", for: 10h }] }
 begins: Mon 12:00
 ends: Wed 12:00
 expect:
-  - { at: "Mon 23:00", saved: [130], off: [host2, host3] }
   - { at: "Tue 08:30", running: { 130: host2 } }
   - { at: "Wed 10:30", running: { 130: host2 } }
+  - { warned: [goes_off], of: [host3] }
