@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
-use spot_planner::ledger::{Entry, OnKind};
+use spot_planner::ledger::Entry;
 use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
 use spot_service::alerts::{self, AlertTopic};
@@ -20,7 +20,7 @@ use super::Turn;
 use super::announcement::{Obstacle, TOLERANCE, Verdict, empties, obstacles};
 use super::claims::OUTLOOK_DAYS;
 use super::counts::ClaimCounts;
-use super::events::Hosts;
+use super::events::{Home, Hosts};
 use super::sentences::{self, StatedTime, Switch};
 use super::times::NOTICED_WITHIN;
 
@@ -57,6 +57,20 @@ struct Statement {
 enum Hindrance {
     Obstacle(HostName, Obstacle),
     Fault(Option<HostName>, BlockCode),
+}
+
+impl Hindrance {
+    /// What keeps one host on matters to another only through the votes, a guest or a storage. A
+    /// fault anywhere may keep `spot` from switching `host`.
+    fn concerns(&self, host: &HostName, turn: &Turn<'_>) -> bool {
+        match self {
+            Hindrance::Obstacle(kept_on, _) => {
+                let home = Home { world: turn.world, published: turn.published };
+                home.concerned_by_switching(Hosts::from([kept_on.clone()])).contains(host)
+            }
+            Hindrance::Fault(..) => true,
+        }
+    }
 }
 
 impl ForecastTimes {
@@ -107,7 +121,7 @@ impl ForecastTimes {
             let Some(host) = status.hosts.iter().find(|host| host.name == said.stated.host) else {
                 return false;
             };
-            said.note_news(&present, now);
+            said.note_news(&present, turn);
             match said.verdict(host, turn) {
                 None => return true,
                 Some(Verdict::Kept) => counts.kept += 1,
@@ -164,29 +178,21 @@ impl ForecastTimes {
         outlook.add_next_switches(&mut shown, status.at);
         let Some(NextSwitch::Off { at: time, certain }) = shown[0].next_switch else { return None };
         let is_requested = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
-        // The length of a backup can decide which host gets the vote. The forecast test measures
-        // how often such a turn is foreseen.
-        let periods = outlook.hours(host).periods;
-        let takes_turn =
-            periods.iter().any(|period| period.kind == OnKind::Vote && period.from < time);
-        if takes_turn && !is_requested {
-            return None;
-        }
-
         let is_earliest = !(certain && is_requested);
         Some(StatedTime { host: host.name.clone(), switch: Switch::Off, time, is_earliest })
     }
 }
 
 impl Statement {
-    fn note_news(&mut self, present: &[Hindrance], now: Timestamp) {
+    fn note_news(&mut self, present: &[Hindrance], turn: &Turn<'_>) {
         // What has ended is news if it returns.
         self.known.retain(|known| present.contains(known));
-        if self.made + LONGEST_USE <= now {
+        if self.made + LONGEST_USE <= turn.world.now() {
             self.known.retain(|known| !matches!(known, Hindrance::Obstacle(_, Obstacle::Use)));
         }
         for hindrance in present {
-            if !self.known.contains(hindrance) && !self.news.contains(hindrance) {
+            let is_new = !self.known.contains(hindrance) && !self.news.contains(hindrance);
+            if is_new && hindrance.concerns(&self.stated.host, turn) {
                 self.news.push(hindrance.clone());
             }
         }
