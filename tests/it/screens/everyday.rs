@@ -15,13 +15,24 @@ fn keeping_a_host_on_for_longer() {
     scene.matches("keep-on");
 }
 
-#[test]
-fn a_host_that_turns_off_when_idle() {
-    let mut scene = Scene::start(
+/// An evening with more `settings` for host3, and with more `events`.
+fn with_host3(settings: &str, events: &str) -> Scene {
+    Scene::start(&format!(
         "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
 events:
-  - { at: Mon 16:35, policy: { hosts: { host3: { idle: { below: 5%, for: 30m } } } } }",
-    );
+  - at: Mon 16:35
+    policy:
+      hosts:
+        host1: {{ tier: low }}
+        host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02', wake: {{ proven: true }} }}
+        host3: {{ tier: high, mac: 'a8:a1:59:00:00:03', wake: {{ proven: true }}, {settings} }}
+  {events}"
+    ))
+}
+
+#[test]
+fn a_host_that_turns_off_when_idle() {
+    let mut scene = with_host3("idle: { below: 5%, for: 30m }", "");
     scene.at("Mon 18:00", "host3 is off, and has `idle:`");
     confirmation(&mut scene, "/ask/up/host3");
     confirmation(&mut scene, "/ask/up/host3?hours=2");
@@ -30,12 +41,7 @@ events:
 
 #[test]
 fn a_warning_names_the_end_of_min_on() {
-    let mut scene = Scene::start(
-        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
-events:
-  - { at: Mon 16:35, policy: { hosts: { host3: { min_on: 90m, lease: 1h } } } }
-  - { at: Mon 18:00, press: host3 }",
-    );
+    let mut scene = with_host3("min_on: 90m, lease: 1h", "- { at: Mon 18:00, press: host3 }");
     scene.at("Mon 18:45", "the power button gave host3 one hour, but its `min_on` is longer");
     scene.notifications();
     scene.spot("why host3");
