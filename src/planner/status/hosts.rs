@@ -472,7 +472,7 @@ impl StatusInputs<'_> {
         let bookings =
             self.ledger.host(host).bookings.iter().filter(|booked| within.contains(&booked.since));
         if let Some(Lease { by, since, .. }) = bookings.min_by_key(|booked| booked.since) {
-            reason.sentence += &format!(" (but {by} has booked it from {since:.0})");
+            reason.sentence += &format!(", but {by} has booked it from {since:.0}");
         }
         reason
     }

@@ -146,7 +146,8 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
     let until = until_phrase(lease.until);
     match (lease.origin, lease.guest) {
         (LeaseOrigin::Start, Some(guest)) => {
-            format!("the automatic request for {host} (guest {guest} was started manually)").into()
+            format!("the automatic request for {host} (from the manual start of guest {guest})")
+                .into()
         }
         (LeaseOrigin::Door, _) => format!("the automatic request for {host} by {by}").into(),
         (
@@ -176,7 +177,8 @@ pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -
     if guests.len() > 1 {
         let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
         descriptions.push(
-            format!("the automatic requests for {host} ({guests} were started manually)").into(),
+            format!("the automatic requests for {host} (from the manual starts of {guests})")
+                .into(),
         );
     } else if let Some(lease) = started.first() {
         descriptions.push(describe_lease(host, lease, reader));
