@@ -57,6 +57,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     (
+        "prove/off",
+        "{host} is off, and will be woken once; if no packet wakes it, switch it on manually",
+        "",
+    ),
+    (
         "dry/acts",
         "this command is real, even in dry-run mode. In a dry run, only spot up wakes a host again",
         "",

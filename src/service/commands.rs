@@ -459,7 +459,12 @@ impl CommandContext<'_> {
             return Ok(Accepted::saying(sentence.into()).with_follow_id(id));
         }
         let entry = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
-        let mut accepted = Accepted::recording(entry, text!(REPLIES, "prove", host = name));
+        let sentence = if self.seen.is_absent(name) {
+            text!(REPLIES, "prove/off", host = name)
+        } else {
+            text!(REPLIES, "prove", host = name)
+        };
+        let mut accepted = Accepted::recording(entry, sentence);
         accepted.sentences.extend(self.outage_warning(name, None, requester.confirmed)?);
         accepted.sentences.extend(self.zfs_warnings(name));
         let card = self.seen.wake_card(name, &host.macs);

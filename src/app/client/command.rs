@@ -331,7 +331,11 @@ pub async fn preview_test_wake(
 ) -> anyhow::Result<Option<TestWakePreview>> {
     let test = Command::TestWake { host: host.clone() };
     let Some(mut shown) = preview(&test, submit).await? else { return Ok(None) };
-    let routine_sentences = [text!(REPLIES, "prove", host), text!(REPLIES, "dry/acts")];
+    let routine_sentences = [
+        text!(REPLIES, "prove", host),
+        text!(REPLIES, "prove/off", host),
+        text!(REPLIES, "dry/acts"),
+    ];
     shown.sentences.retain(|sentence| !routine_sentences.contains(sentence));
     Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
 }
