@@ -6,6 +6,11 @@ pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} will be on for {length}{end}{guests}", ""),
     ("up/anyway", "to keep {host} on longer than that, give a later time with --until", ""),
+    (
+        "up/idle",
+        "your request ends at {until}; if {host} is idle, it will turn off at {off} or later",
+        "",
+    ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("down", "{host} will {first}stay off until {until}", ""),
     (
@@ -49,6 +54,11 @@ pub const ROWS: &[Row] = &[
     (
         "prove",
         "{host} will be powered off and woken once; if no packet wakes it, switch it on manually",
+        "",
+    ),
+    (
+        "prove/off",
+        "{host} is off, and will be woken once; if no packet wakes it, switch it on manually",
         "",
     ),
     (
@@ -126,8 +136,8 @@ pub const ROWS: &[Row] = &[
         "{host} has no request of yours, only {leases}",
         "to end that anyway: [spot undo {host} --yes]",
     ),
-    ("in_use", "{host} is on because of {leases}", "[spot undo {host}] first"),
-    ("in_use/others", "{host} is on because of {leases}", "[spot undo {host} --yes] first"),
+    ("in_use", "{host} is on because of {leases}", "[spot release {host}] first"),
+    ("in_use/others", "{host} is on because of {leases}", "[spot release {host} --yes] first"),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),
     (
         "job/unchecked",

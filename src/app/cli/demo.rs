@@ -6,10 +6,11 @@
 //! wake-up packets stay in memory.
 
 mod advice;
+mod backend;
 mod home;
 mod hours;
+mod more_votes;
 mod narrator;
-mod pace;
 mod page;
 mod past_week;
 mod script;
@@ -25,10 +26,11 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use backend::{DemoBackend, Publications};
 use home::{Home, Origin};
+use hours::VoteRemedy;
 use jiff::Timestamp;
-use narrator::{EventPrinter, Format, Narrator, UserEvent};
-use pace::{Publications, SkippingBackend};
+use narrator::{Annotation, EventPrinter, Format, Narrator};
 use script::UserCommand;
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
 use spot_model::Mode;
@@ -62,6 +64,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     if !args.story.is_empty() {
         return stories::play(&args.story, args.json).await;
     }
+
     if args.advise {
         return advice::show(args).await;
     }
@@ -73,14 +76,19 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let initial_entries = home.initial_entries();
     let Home { policy, origin, world, script, days, .. } = home;
     let bundle = origin.bundle();
+
     let start = world.start();
     let (clock, setting_up) = start_clock(start, args.page.is_some());
     let cluster = world.cluster().to_owned();
     let world = world.share(&clock);
+
     let log = args.requests.as_deref().map(simulate::request_log).transpose()?;
+    let (annotations, annotation_receiver) = mpsc::unbounded_channel();
     let publications = Publications::default();
     let backend = backend(&policy, &world, &clock, log);
-    let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
+    let backend =
+        DemoBackend::new(backend, world.clone(), publications.clone(), annotations.clone());
+
     let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
     let store = journal(folder.as_ref(), &cluster)?;
     let here = script.here.clone();
@@ -91,9 +99,9 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let console = Console::stdout(start).in_zone(script.zone.clone());
     let output_closed = Arc::new(Notify::new());
     let printer = EventPrinter::new(console.clone(), event_format(args));
-    let (user_events, user_event_receiver) = mpsc::unbounded_channel();
+
     let narrator =
-        Narrator::new(printer, world.clone(), user_event_receiver, output_closed.clone());
+        Narrator::new(printer, world.clone(), annotation_receiver, output_closed.clone());
     narrator.print_introduction(days, &policy, bundle)?;
     let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
@@ -105,31 +113,51 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         // This switches the skipping of idle turns on. A page needs a clock that runs evenly.
         publications.get_or_init(|| published.clone());
     }
+
     let (policy_sender, policies) = mpsc::channel(1);
     let commit = policy_name(args).to_owned().into();
     policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
+
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
-    let user = User { clock: clock.clone(), mailbox, published: published.clone(), user_events };
+    let user = User { clock: clock.clone(), mailbox, published: published.clone(), annotations };
     let user_task = user.send_commands(script.commands(days), length, end_sender, setting_up);
     let user_task = tokio::task::spawn_local(user_task);
+
     let stop = wait_for_end(ended, &output_closed, folder.is_some());
     let (_backend, store) = service.run(InboxReceivers::new(submissions, policies), stop).await;
     user_task.abort();
     let refusals = narrating.await??;
+
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let summary = DemoSummary::new(&tally, refusals);
     if args.json {
         summary.print_json()?;
     } else {
         let published = published.borrow().clone();
-        print_hours(&console, &store, &published, &tally, &origin, start..clock.true_instant())?;
+        let remedy = vote_remedy(args, &origin);
+        print_hours(&console, &store, &published, &tally, remedy, start..clock.true_instant())?;
         summary.print_briefly(&console)?;
+
+        if remedy == VoteRemedy::SecondRun {
+            more_votes::show(&console, days, &published.status.savings).await?;
+        }
         if bundle.is_none() {
             suggest(&console, args)?;
         }
     }
+
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
+}
+
+fn vote_remedy(args: &DemoArgs, origin: &Origin) -> VoteRemedy {
+    // Random faults, or the commands of the web UI's visitors, would distort a comparison.
+    let is_built_in_day = args.policies.is_none() && args.seed.is_none() && args.page.is_none();
+    match origin {
+        Origin::BuiltIn if is_built_in_day => VoteRemedy::SecondRun,
+        Origin::BuiltIn => VoteRemedy::VotesOrQDevice,
+        Origin::WorldFile | Origin::Bundle(_) => VoteRemedy::Advice,
+    }
 }
 
 fn event_format(args: &DemoArgs) -> Format {
@@ -147,11 +175,13 @@ fn event_format(args: &DemoArgs) -> Format {
 fn start_clock(start: Timestamp, has_page: bool) -> (LeapClock, WorkGuard) {
     let clock = LeapClock::among_sockets(start);
     let setting_up = clock.working();
+
     if has_page {
         tokio::task::spawn_local(clock.clone().leap_at_pace(page::pause));
     } else {
         tokio::task::spawn_local(clock.clone().leap_when_quiet());
     }
+
     (clock, setting_up)
 }
 
@@ -164,6 +194,7 @@ fn new_service(
     bundle: Option<&Bundle>,
 ) -> anyhow::Result<Service<AnyBackend>> {
     store.record(backend.now(), initial_entries).map_err(journal_error)?;
+
     let mut service = Service::new(AnyBackend::new(backend), store, settings);
     if let Some(bundle) = bundle {
         service.set_doors(&bundle.doors());
@@ -208,18 +239,17 @@ fn print_hours(
     store: &JournalStore,
     published: &Published,
     tally: &Tally,
-    origin: &Origin,
+    remedy: VoteRemedy,
     played: Range<Timestamp>,
 ) -> anyhow::Result<()> {
     let week = hours::week(store.journal(), published)?;
     let untested = hours::kept_on_untested(&week);
-    output::line(&hours::bars(console, &week, tally, &played))?;
+    output::line(&hours::chart(console, &week, tally, &played))?;
+
     let length = played.end.duration_since(played.start).unsigned_abs();
-    let saved = hours::saved(&published.status.savings, length);
-    for line in console.wrapped("", "", &saved).lines() {
-        output::line(&console.style(Style::Bold, line))?;
-    }
-    let votes = hours::cost_of_votes(&week, published, origin, length);
+    hours::print_bold(console, &hours::saved(&published.status.savings, length))?;
+
+    let votes = hours::cost_of_votes(&week, published, remedy, length);
     for sentence in hours::untested_wakes(&untested).into_iter().chain(votes) {
         output::line(&console.wrapped("", "", &sentence))?;
     }
@@ -237,6 +267,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
         ("demo --setup", "the setup, as a simulation"),
         ("setup", "the setup of your own cluster"),
     ];
+
     let program = program();
     let rows = commands.map(|(command, what)| vec![format!("  {program} {command}"), what.into()]);
     let title = console.style(Style::Bold, "What to try next");
@@ -254,7 +285,7 @@ struct User {
     clock: LeapClock,
     mailbox: mpsc::Sender<Submission>,
     published: watch::Receiver<Arc<Published>>,
-    user_events: mpsc::UnboundedSender<(Timestamp, UserEvent)>,
+    annotations: mpsc::UnboundedSender<(Timestamp, Annotation)>,
 }
 
 impl User {
@@ -273,17 +304,20 @@ impl User {
             if self.is_pointless(&command) {
                 continue;
             }
-            self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
+
+            self.report(Annotation::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
             if self.mailbox.send(submission).await.is_err() {
                 return;
             }
+
             working = self.clock.sleep_until(after + JUDGED_WITHIN, working).await;
             if let Some(why) = self.refusal_since(at) {
-                self.report(UserEvent::Refused(why));
+                self.report(Annotation::Refused(why));
             }
         }
+
         let working = self.clock.sleep_until(length, working).await;
         // An error means that the service has ended already.
         let _ = end_sender.send(());
@@ -294,21 +328,28 @@ impl User {
     fn is_pointless(&self, command: &Command) -> bool {
         let Command::Down { hosts, .. } = command else { return false };
         let published = self.published.borrow();
-        let mut named = published.status.hosts.iter().filter(|host| hosts.contains(&host.name));
-        named.all(|host| host.state == StateCode::Off)
+        published
+            .status
+            .hosts
+            .iter()
+            .filter(|host| hosts.contains(&host.name))
+            .all(|host| host.state == StateCode::Off)
     }
 
     fn refusal_since(&self, sent: Timestamp) -> Option<String> {
         let published = self.published.borrow();
-        let mut commands = published.status.commands.iter().flatten();
-        let refused = commands
-            .find(|command| command.since >= sent && command.state == CommandState::Refused);
-        refused.map(|command| command.sentence.clone())
+        published
+            .status
+            .commands
+            .iter()
+            .flatten()
+            .find(|command| command.since >= sent && command.state == CommandState::Refused)
+            .map(|command| command.sentence.clone())
     }
 
-    fn report(&self, event: UserEvent) {
+    fn report(&self, event: Annotation) {
         // An error means that the output was closed, which ends the demo.
-        let _ = self.user_events.send((self.clock.true_instant(), event));
+        let _ = self.annotations.send((self.clock.true_instant(), event));
     }
 }
 
@@ -323,6 +364,7 @@ fn backend(
     if let Some(log) = log {
         transport = transport.logging(log);
     }
+
     let world = shared.lock().expect("no code panics while it holds the world");
     let mut hosts = BTreeMap::new();
     for name in world.hosts().map(|host| &host.name) {
@@ -333,6 +375,7 @@ fn backend(
     let token = world.first_token().map(|(id, _)| id.to_owned()).unwrap_or_default();
     let standalone = world.is_standalone();
     drop(world);
+
     let waker = MemoryWaker::new(shared.clone());
     let client =
         PveBackend::new(transport, waker, clock.clone(), Endpoints { hosts, prefer, token });

@@ -422,8 +422,12 @@ pub(crate) fn survivors_agree(input: &ClauseInput<'_>) -> ClauseResult {
             let from = input.seen.seen_from.as_ref().map_or("another", HostName::as_str);
             return refuse!("config_differs", host, there, from, here);
         }
-        if !view.quorate || online != members {
+        if view.quorate == Ok(false) || online != members {
             return refuse!("view_changed", host);
+        }
+        if let Err(why) = &view.quorate {
+            objection.get_or_insert(format!("the current quorum of {host} cannot be read: {why}"));
+            questions.insert(question);
         }
     }
 

@@ -152,6 +152,7 @@ impl Ledger {
             | Entry::UpkeepTried { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
+            | Entry::SenderRestored { host }
             | Entry::PowerOffFailed { host, .. }
             | Entry::HookStarted { host, .. }
             | Entry::HookEnded { host, .. }
@@ -222,8 +223,10 @@ impl Ledger {
             }
             Entry::GuestNameDecided { guest, means } => self.guest_mut(*guest).name_means = *means,
             Entry::GuestCards { guest, macs, addresses } => self.set_nics(*guest, macs, addresses),
-            Entry::GuestStateStorage { guest, storage } => {
-                self.guest_mut(*guest).state_storage.clone_from(storage);
+            Entry::GuestStateStorage { guest, storage, onboot } => {
+                let record = self.guest_mut(*guest);
+                record.state_storage.clone_from(storage);
+                record.onboot = *onboot;
             }
 
             // The cluster.

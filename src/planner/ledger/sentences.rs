@@ -177,7 +177,11 @@ impl fmt::Display for Entry {
             Entry::WakeProven { host, .. } => wakes::proven(host),
             Entry::WakeUnproven { host, why } => wakes::unproven(host, why),
             Entry::WakeVouched { host, .. } => wakes::vouched(host),
-            Entry::WakeFailed { host, attempts } => wakes::failed(host, *attempts),
+            Entry::WakeFailed { host, no_sender: true, .. } => wakes::not_sent(host),
+            Entry::WakeFailed { host, attempts, no_sender: false } => {
+                wakes::failed(host, *attempts)
+            }
+            Entry::SenderRestored { host } => wakes::sender_restored(host),
             Entry::WakeCardSeen { host, card, wol } => wakes::card_seen(host, card, *wol),
 
             Entry::InventorySeen { host, inventory } => hosts::inventory(host, inventory),
@@ -238,7 +242,7 @@ impl fmt::Display for Entry {
             Entry::GuestUnlisted { guest } => guests::unlisted(*guest),
             Entry::GuestKnown { guest, name, .. } => guests::known(*guest, name.as_deref()),
             Entry::GuestNameDecided { guest, means } => guests::name_decided(*guest, *means),
-            Entry::GuestStateStorage { guest, storage } => {
+            Entry::GuestStateStorage { guest, storage, .. } => {
                 guests::state_storage(*guest, storage.as_deref())
             }
             Entry::GuestCards { guest, macs, .. } => guests::mac_addresses(*guest, macs),

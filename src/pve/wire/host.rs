@@ -99,8 +99,26 @@ pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {
         .collect()
 }
 
-/// `wakeonlan` of `GET /nodes/{n}/config`: `MAC,bind-interface=…,broadcast-address=…`, also with
-/// `mac=MAC`.
+/// The `wakeonlan` option of a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WakeProperty {
+    pub mac: Mac,
+    pub interface: Option<String>,
+}
+
+/// `[mac=]MAC[,bind-interface=IFACE][,broadcast-address=IPv4]`, in any order.
+pub fn wake_property(line: &str) -> Option<WakeProperty> {
+    let value_of = |key: &str| {
+        line.split(',')
+            .map(|part| part.split_once('=').unwrap_or(("mac", part)))
+            .find_map(|(name, value)| (name == key).then_some(value))
+    };
+
+    let mac = value_of("mac")?.parse().ok()?;
+    Some(WakeProperty { mac, interface: value_of("bind-interface").map(str::to_owned) })
+}
+
+/// The MAC address in `wakeonlan` of `GET /nodes/{n}/config`.
 pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
     #[derive(Deserialize)]
     struct Config {
@@ -112,15 +130,9 @@ pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
         return Ok(None);
     };
 
-    let mac = property
-        .split(',')
-        .find_map(|part| match part.split_once('=') {
-            Some((name, value)) => (name == "mac").then_some(value),
-            None => Some(part),
-        })
-        .and_then(|mac| mac.parse().ok())
+    let parsed = wake_property(&property)
         .ok_or_else(|| format!("`wakeonlan` is `{property}`, which names no address"))?;
-    Ok(Some(mac))
+    Ok(Some(parsed.mac))
 }
 
 /// `GET /nodes/{n}/ceph/mon`: every monitor's name and host.

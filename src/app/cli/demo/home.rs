@@ -23,6 +23,9 @@ use crate::terminal::output;
 const POLICIES: &str = include_str!("../../../../policies/default-votes/home.yaml");
 const WORLD: &str = include_str!("../../../../policies/worlds/default-votes.yaml");
 
+/// With these votes, the always-on host has the quorum alone.
+pub const RAISED_VOTES: u32 = 3;
+
 /// The maximum length of a demo that runs until Ctrl-C.
 const DAYS_AT_MOST: u16 = 30;
 
@@ -56,6 +59,7 @@ impl Home {
             (None, Some(path)) => (simulate::read_text(path)?, Origin::WorldFile),
             (None, None) => (built_in_world(&policy)?, Origin::BuiltIn),
         };
+
         let mut home = Home::new(policy, origin, world_text, days)?;
         if args.policies.is_some() {
             warn_of_unused_rules(&home.policy, &home.world);
@@ -79,6 +83,7 @@ impl Home {
             // With a bundle, no commands are added to those in its journal.
             script = script.without_people(bundle.here());
         }
+
         world.add_script(script.cluster_events()?);
         Ok(Home { policy, origin, world_text, world, script, days })
     }
@@ -157,9 +162,13 @@ fn warn_of_unused_rules(policy: &Policy, world: &World) {
         })?;
         Some(policy.rule_number(rule))
     };
+
     let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
-    let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
-    let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
+    let unused: Vec<_> = (0..policy.guest_rules().len())
+        .filter(|number| !used.contains(number))
+        .map(|number| format!("guests[{number}]"))
+        .collect();
+
     if !unused.is_empty() {
         let rules = list(&unused);
         output::remark(&format!(

@@ -60,12 +60,14 @@ impl<'a> DemoEvent<'a> {
     }
 }
 
-/// What the simulated user sees in the terminal, and the journal does not have.
-pub enum UserEvent {
-    /// A command line.
+/// An event that is printed between the journal's entries, except with `--json`.
+pub enum Annotation {
+    /// A command line of the simulated user.
     Typed(String),
     /// Why a command is not carried out.
     Refused(String),
+    /// The safety check has cleared a power-off. The votes are those that corosync reports.
+    QuorumChecked { host: HostName, remaining: u32, expected: u32, needed: u32 },
 }
 
 pub struct Narrator {
@@ -74,9 +76,9 @@ pub struct Narrator {
     world: SharedWorld,
     /// The number of cluster events already printed.
     narrated: usize,
-    user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
-    /// User events that have arrived, but are printed only after the journal entries before them.
-    waiting: VecDeque<(Timestamp, UserEvent)>,
+    annotations: mpsc::UnboundedReceiver<(Timestamp, Annotation)>,
+    /// Annotations that have arrived, but are printed only after the journal entries before them.
+    waiting: VecDeque<(Timestamp, Annotation)>,
     /// A command was just printed, so the entry of its lease or pause would only repeat it.
     has_typed: bool,
     first_observation_ends: Timestamp,
@@ -121,7 +123,7 @@ impl Narrator {
     pub fn new(
         printer: EventPrinter,
         world: SharedWorld,
-        user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
+        annotations: mpsc::UnboundedReceiver<(Timestamp, Annotation)>,
         output_closed: Arc<Notify>,
     ) -> Narrator {
         let first_observation_ends = printer.console.now + FIRST_OBSERVATION;
@@ -130,7 +132,7 @@ impl Narrator {
             wording: Wording::default(),
             world,
             narrated: 0,
-            user_events,
+            annotations,
             waiting: VecDeque::new(),
             has_typed: false,
             first_observation_ends,
@@ -148,13 +150,15 @@ impl Narrator {
         if self.printer.format == Format::Json {
             return Ok(());
         }
+
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
-        let rules = Vec::from_iter(policy.rules().iter().map(|rule| escaped(&rule.name)));
+        let rules: Vec<_> = policy.rules().iter().map(|rule| escaped(&rule.name)).collect();
         let policies = match rules.as_slice() {
             [] => "no policies".to_owned(),
             [rule] => format!("the policy {rule}"),
             rules => format!("the policies {}", list(rules)),
         };
+
         let text = format!(
             "{days} of the real service on a simulated cluster, with {policies}. {}",
             self.first_state()
@@ -168,8 +172,12 @@ impl Narrator {
 
     fn first_state(&self) -> String {
         let world = self.world.lock().expect("no code panics while it holds the world");
-        let off = world.hosts().filter(|host| !host.phase.in_cluster());
-        let off = Vec::from_iter(off.map(|host| escaped(host.name.as_str())));
+        let off: Vec<_> = world
+            .hosts()
+            .filter(|host| !host.phase.in_cluster())
+            .map(|host| escaped(host.name.as_str()))
+            .collect();
+
         let off = match off.as_slice() {
             [] => "all hosts are on".to_owned(),
             [host] => format!("{host} is off"),
@@ -193,6 +201,7 @@ impl Narrator {
 
     async fn listen(&mut self, entries: &mut broadcast::Receiver<EntryView>) -> anyhow::Result<()> {
         self.refresh_guest_names();
+
         let mut delay = PROGRESS_LINE_DELAY;
         loop {
             let Ok(received) = tokio::time::timeout(delay, entries.recv()).await else {
@@ -201,6 +210,7 @@ impl Narrator {
                 delay *= 2;
                 continue;
             };
+
             delay = PROGRESS_LINE_DELAY;
             match received {
                 Ok(entry) => {
@@ -211,7 +221,7 @@ impl Narrator {
                     output::remark(&format!("({missed} lines were skipped)"));
                 }
                 Err(RecvError::Closed) => {
-                    self.print_user_events_until(Timestamp::MAX)?;
+                    self.print_annotations_until(Timestamp::MAX)?;
                     self.print_cluster_events_until(None)?;
                     return self.printer.print_moves();
                 }
@@ -243,11 +253,13 @@ impl Narrator {
             let is_due = |event: &&LoggedEvent| until.is_none_or(|until| event.at < until);
             world.log()[self.narrated..].iter().take_while(is_due).cloned().collect()
         };
+
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.
         if self.printer.format != Format::Json && events.iter().any(|event| event.who == OWNER) {
             self.refresh_guest_names();
         }
+
         for LoggedEvent { at, who, what } in &events {
             self.narrated += 1;
             self.printer.event(*at, who, what, None)?;
@@ -255,16 +267,21 @@ impl Narrator {
         Ok(())
     }
 
-    fn print_user_events_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
-        while let Ok(event) = self.user_events.try_recv() {
+    fn print_annotations_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
+        while let Ok(event) = self.annotations.try_recv() {
             self.waiting.push_back(event);
         }
+
         while let Some((at, event)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
-            self.has_typed = matches!(event, UserEvent::Typed(_));
-            if matches!(event, UserEvent::Refused(_)) {
-                self.refusals += 1;
+            match event {
+                Annotation::Typed(_) => self.has_typed = true,
+                Annotation::Refused(_) => {
+                    self.has_typed = false;
+                    self.refusals += 1;
+                }
+                Annotation::QuorumChecked { .. } => {}
             }
-            self.printer.user_event(at, &event)?;
+            self.printer.annotation(at, &event)?;
         }
         Ok(())
     }
@@ -273,7 +290,8 @@ impl Narrator {
         if entry.kind == EntryKind::Refused {
             self.refusals += 1;
         }
-        self.print_user_events_until(entry.at)?;
+        self.print_annotations_until(entry.at)?;
+
         let repeats_command =
             entry.kind == EntryKind::LeaseGranted && std::mem::take(&mut self.has_typed);
         let is_first_observation = entry.at < self.first_observation_ends
@@ -281,6 +299,7 @@ impl Narrator {
         if (is_first_observation || repeats_command) && self.printer.is_brief() {
             return Ok(());
         }
+
         let mut shown = entry.clone();
         if let Some(source) = &entry.source
             && self.printer.is_brief()
@@ -313,6 +332,7 @@ impl EventPrinter {
             return true;
         }
         let Some(entry) = entry else { return who == OWNER };
+
         // The start of a wake or a drain is printed, because it says why. Of other operations
         // only the outcome is printed.
         if matches!(entry.begun_move(), Some(Move::Wake(_) | Move::Drain(_))) {
@@ -341,12 +361,14 @@ impl EventPrinter {
         if self.format == Format::Json {
             return output::json_line(&DemoEvent::new(at, who, what, entry));
         }
+
         if let Some(Entry::Progress { event: OperationEvent::Intended { request, .. }, .. }) =
             entry.and_then(|entry| entry.source.as_deref())
             && let Request::Migrate { guest, how, .. } = request
         {
             self.migrations.insert(*guest, *how);
         }
+
         if !self.is_shown(who, entry) || entry.is_some_and(|entry| self.repeats_packets(entry)) {
             return Ok(());
         }
@@ -356,6 +378,7 @@ impl EventPrinter {
         {
             return self.note_move(at, guest, route);
         }
+
         self.print_moves()?;
         let style = match entry.map(|entry| &entry.kind) {
             None => Some(Style::Dim),
@@ -369,15 +392,22 @@ impl EventPrinter {
         self.print(at, mark, &what, style)
     }
 
-    fn user_event(&mut self, at: Timestamp, event: &UserEvent) -> anyhow::Result<()> {
+    fn annotation(&mut self, at: Timestamp, event: &Annotation) -> anyhow::Result<()> {
         if self.format == Format::Json {
             return Ok(());
         }
         self.print_moves()?;
         match event {
-            UserEvent::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
-            UserEvent::Refused(why) => {
+            Annotation::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
+            Annotation::Refused(why) => {
                 self.print(at, ' ', &format!("refused: {why}"), Some(Style::Red))
+            }
+            Annotation::QuorumChecked { host, remaining, expected, needed } => {
+                let line = format!(
+                    "quorum check passed: {remaining} of {expected} votes remain without {host} \
+                     ({needed} needed)"
+                );
+                self.print(at, ' ', &line, None)
             }
         }
     }
@@ -397,6 +427,7 @@ impl EventPrinter {
             moves.guests.push(guest);
             return Ok(());
         }
+
         self.print_moves()?;
         self.moves = Some(Moves { last_at: at, route: route.clone(), how, guests: vec![guest] });
         Ok(())
@@ -406,6 +437,7 @@ impl EventPrinter {
         let Some(Moves { last_at, route: [from, to], how, guests }) = self.moves.take() else {
             return Ok(());
         };
+
         let noun = if guests.len() == 1 { "guest" } else { "guests" };
         let names = list(guests.into_iter().map(|guest| self.console.guest(guest)));
         let how = match how {
@@ -431,6 +463,7 @@ impl EventPrinter {
             let date = local.strftime("%A, %-d %B %Y").to_string();
             output::line(&format!("\n{}", self.console.style(Style::Bold, &date)))?;
         }
+
         let time = local
             .strftime(if self.format == Format::FullLog { "%H:%M:%S" } else { "%H:%M" })
             .to_string();

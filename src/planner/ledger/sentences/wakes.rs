@@ -60,6 +60,14 @@ pub(super) fn failed(host: &HostName, attempts: u32) -> String {
     format!("{host} was not seen to wake (attempt {attempts})")
 }
 
+pub(super) fn not_sent(host: &HostName) -> String {
+    format!("{host} was not woken, because no packet could be sent")
+}
+
+pub(super) fn sender_restored(host: &HostName) -> String {
+    format!("wake-up packets can be sent to {host} again")
+}
+
 pub(super) fn card_seen(host: &HostName, card: &str, wol: WolState) -> String {
     match wol {
         WolState::Armed => format!("Wake-on-LAN is enabled on NIC {card} of {host}"),

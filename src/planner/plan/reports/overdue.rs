@@ -119,7 +119,10 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
     guest.preferred_hosts().iter().chain([&guest.host]).find_map(|host| {
         let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
-        let reasons = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
+        let reasons = desired
+            .reasons
+            .iter()
+            .filter(|reason| reason.brings(guest.vmid) && !reason.is_from_maintenance(ctx.ledger));
         Some((host.clone(), reasons.map(|reason| reason.since).min()?))
     })
 }
