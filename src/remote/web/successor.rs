@@ -7,7 +7,7 @@ use axum::response::{IntoResponse, Response};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 
-use super::Web;
+use super::{PeerAddress, Web};
 
 impl Web {
     /// From now on `successor` answers instead. Requests that are under way are finished.
@@ -26,10 +26,19 @@ pub(super) async fn forward_to_successor(
         None => return next.run(request).await,
         Some(None) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
         Some(Some(successor)) => {
-            let answer = TowerToHyperService::new(successor.router()).call(request);
+            let answer = TowerToHyperService::new(successor.router()).call(unrouted(request));
             answer.await.into_response()
         }
     };
     response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     response
+}
+
+/// The request as it arrived. A second router would add its path parameters to those of the first.
+fn unrouted(mut request: Request) -> Request {
+    let mut extensions = std::mem::take(request.extensions_mut());
+    if let Some(peer) = extensions.remove::<PeerAddress>() {
+        request.extensions_mut().insert(peer);
+    }
+    request
 }

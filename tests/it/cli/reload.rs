@@ -27,9 +27,13 @@ fn connect(at: SocketAddr) -> TcpStream {
     stream
 }
 
+fn metrics(stream: &TcpStream, password: &str) -> String {
+    status_line(stream, "/metrics", password)
+}
+
 /// The status line of the answer, on a connection that stays open.
-fn metrics(mut stream: &TcpStream, password: &str) -> String {
-    let request = "HEAD /metrics HTTP/1.1\r\nHost: spot\r\nAuthorization: Bearer";
+fn status_line(mut stream: &TcpStream, path: &str, password: &str) -> String {
+    let request = format!("HEAD {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer");
     write!(stream, "{request} {password}\r\n\r\n").expect("sent");
     let head = BufReader::new(stream).lines().map_while(Result::ok);
     head.take_while(|line| !line.is_empty()).collect::<Vec<_>>().remove(0)
@@ -79,6 +83,24 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
     }
     assert!(metrics(&browser, "the-first-one").contains("401"), "also on an old connection");
     assert!(metrics(&connect(page), "the-second-one").contains("200"));
+}
+
+#[test]
+fn a_route_with_a_parameter_works_on_a_connection_from_before_a_reload() {
+    let home = Home::new();
+    let page = free_address();
+    home.configure(|config| format!("{config}page: {{ listen: '{page}' }}\n"));
+    let mut service = home.service();
+    let browser = connect(page);
+    assert_eq!(status_line(&browser, "/host/host2", "none"), "HTTP/1.1 200 OK");
+
+    home.configure(|config| {
+        format!("{config}page: {{ listen: '{page}', url: 'http://{page}' }}\n")
+    });
+    service.signal("HUP");
+    service.says(&format!("{RELOADED}; it changes: page"));
+
+    assert_eq!(status_line(&browser, "/host/host2", "none"), "HTTP/1.1 200 OK");
 }
 
 #[test]
