@@ -11,6 +11,7 @@
 //! back an old commit with a valid signature.
 
 pub(super) mod mirror;
+mod remote_url;
 mod tree;
 
 use std::ffi::OsString;
@@ -20,6 +21,7 @@ use std::time::Duration;
 use std::{fmt, fs};
 
 use mirror::{Mirror, MirrorError};
+use remote_url::RemoteUrl;
 use ring::digest::{SHA256, digest};
 use spot_backend::Stopwatch;
 use spot_policy::text::PolicyFile;
@@ -40,8 +42,8 @@ const DAMAGED_AFTER: u32 = 3;
 /// A branch of a repository, and how to reach it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Branch {
-    /// The URL as git accepts it: never an option or a helper (`ext::`), and without a password.
-    url: String,
+    /// The URL as git accepts it: never an option or a helper (`ext::`).
+    url: RemoteUrl,
     transport: GitTransport,
     name: String,
     /// The folder (or file) in its tree; empty for the root.
@@ -128,8 +130,7 @@ impl GitTransport {
 
 impl fmt::Display for Branch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "branch {} of {}", self.name, self.url)?;
-        if self.path.is_empty() { Ok(()) } else { write!(f, ", {}", self.path) }
+        f.write_str(&self.describe(&self.url.to_string()))
     }
 }
 
@@ -149,7 +150,7 @@ impl Branch {
             return Err(format!("`{path}` is not a path inside the repository, such as policies/"));
         }
         Ok(Branch {
-            url: url.to_owned(),
+            url: RemoteUrl::new(url),
             transport,
             name: name.to_owned(),
             path: path.to_owned(),
@@ -158,6 +159,16 @@ impl Branch {
             key: None,
             known_hosts: None,
         })
+    }
+
+    /// Identifies the branch in the cache. It is not masked, so it must not be shown.
+    pub(super) fn cache_key(&self) -> String {
+        self.describe(self.url.reveal())
+    }
+
+    fn describe(&self, url: &str) -> String {
+        let separator = if self.path.is_empty() { "" } else { ", " };
+        format!("branch {} of {url}{separator}{}", self.name, self.path)
     }
 
     pub fn path(&self) -> &str {
@@ -224,57 +235,28 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
             .into());
     };
     let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let user = after_scheme.split('/').next().and_then(|host| host.rsplit_once('@'));
+    let has_scheme = url.contains("://");
+    let authority = match url.split_once(':') {
+        Some((server, _)) if !has_scheme && server.contains('@') => server,
+        Some(_) | None => after_scheme,
+    };
+    let user = authority.split('/').next().and_then(|host| host.rsplit_once('@'));
     // The user name or the query may contain a token, and the URL is shown in many places.
     let web = url.starts_with("http://") || url.starts_with("https://");
     let has_login = user.is_some_and(|(user, _)| web || user.contains(':'));
-    if has_login || (web && url.contains('?')) {
+    // In `https://ada:pass/word@host`, git would take `pass` for the port.
+    let has_login_with_slash = has_scheme
+        && RemoteUrl::new(url).split_at_possible_login().is_some()
+        && Address::of_url(url).is_none();
+    if has_login || has_login_with_slash || (web && url.contains('?')) {
         return Err(
             "the address contains a password; remove it and use git's credential helper".into()
         );
-    }
-    if (web && url.contains('@')) || has_login_with_slash(url) {
-        return Err("the address seems to contain a password; remove it and use git's credential \
-                    helper, or write an @ in the path of a URL as %40"
-            .into());
     }
     if url.starts_with('-') || user.map_or(after_scheme, |(_, host)| host).starts_with('-') {
         return Err("the address looks like an option".into());
     }
     Ok(transport)
-}
-
-/// Whether an `@` in what git takes for the path may end a login instead. It belongs to the path
-/// only if the URL clearly begins with a server.
-fn has_login_with_slash(url: &str) -> bool {
-    let Some((_, rest)) = url.split_once("://") else {
-        return match url.split_once(':') {
-            Some((server, path)) if server.contains('@') => names_another_server(path),
-            Some(_) | None => is_address_not_path(url),
-        };
-    };
-    let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-    if authority.is_empty() || !path.contains('@') {
-        return false;
-    }
-
-    let server = authority.rsplit('@').next().and_then(Address::parse);
-    let is_clearly_server = server.is_some_and(|Address { host, port }| {
-        // In `ada.lovelace:1815/x@host` the start of the password looks like a port.
-        let has_domain = host.contains(['.', ':']) && (port.is_none() || path.contains("/@"));
-        has_domain || authority.contains('@')
-    });
-    !is_clearly_server
-}
-
-/// Whether the `path` of `USER@HOST:PATH` looks like `PASSWORD@SERVER/…`, so that `USER@HOST` is a
-/// mail address. A full path does not, nor does a directory such as `@git`.
-fn names_another_server(path: &str) -> bool {
-    let Some((before, after)) = path.rsplit_once('@') else { return false };
-    let Some((server, _)) = after.split_once(['/', ':']) else { return false };
-
-    let is_directory = (before.is_empty() || before.ends_with('/')) && !server.contains('.');
-    !is_directory && !path.starts_with(['/', '~'])
 }
 
 fn is_branch_name(name: &str) -> bool {

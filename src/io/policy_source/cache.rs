@@ -46,10 +46,17 @@ struct CachedFile {
     text: String,
 }
 
+fn key_of(origin: &PolicyOrigin) -> String {
+    match origin {
+        PolicyOrigin::Folder(_) => origin.to_string(),
+        PolicyOrigin::Branch(branch) => branch.cache_key(),
+    }
+}
+
 impl CachedPolicy {
     /// An origin with signers accepts only signed policies, so these were verified.
     pub fn new(origin: &PolicyOrigin, commit: Commit, files: Vec<PolicyFile>) -> CachedPolicy {
-        CachedPolicy { origin: origin.to_string(), verified: origin.signed(), commit, files }
+        CachedPolicy { origin: key_of(origin), verified: origin.signed(), commit, files }
     }
 
     /// The stored policies of this origin, if they may be used; an unreadable file counts as
@@ -73,7 +80,7 @@ impl CachedPolicy {
         let files = files.into_iter().map(|CachedFile { name, text }| PolicyFile { name, text });
         let cached =
             CachedPolicy { origin: stored_origin, verified, commit, files: files.collect() };
-        (version == VERSION && cached.origin == origin.to_string()).then_some(cached)
+        (version == VERSION && cached.origin == key_of(origin)).then_some(cached)
     }
 
     /// Replaces the stored policies.

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use spot_io::policy_source::Branch;
+use spot_testkit::ports::free_address;
 
 use crate::fixture::{run, spot};
 
@@ -24,28 +25,61 @@ fn assert_refused_unquoted(line: &str) {
 }
 
 #[test]
-fn a_repository_with_a_password_is_refused_however_it_is_written() {
+fn a_repository_with_a_password_is_refused() {
     for address in [
         "https://ada:hunter@git.invalid/home.git",
         "https://ada:hunter/hunter@git.invalid/home.git",
         "https://ada:hunter/@git.invalid/home.git",
-        "https://ada.lovelace:1815/hunter@git.invalid/home.git",
-        "https://hunter/hunter@git.invalid/home.git",
         "https://ada:hunter hunter@git.invalid/home.git",
         "HTTPS://ada:hunter@git.invalid/home.git",
         "https://git.invalid/home.git?token=hunter",
         "ssh://ada:hunter/hunter@git.invalid/home.git",
+        "hunter@git.invalid/ada/home.git",
+        "hunter@git.invalid/ada/home",
+    ] {
+        for value in ["'X'", "{ folder: 'X' }", "{ git: 'X' }", "{ git: /srv/git, path: 'X' }"] {
+            assert_refused_unquoted(&format!("policies: {}", value.replace('X', address)));
+        }
+    }
+}
+
+fn branch_at(address: &str) -> Branch {
+    Branch::new(address, "main", "policies", Duration::from_mins(2)).expect(address)
+}
+
+#[test]
+fn a_valid_address_that_may_contain_a_password_is_masked() {
+    for address in [
+        "https://ada.lovelace:1815/hunter@git.invalid/home.git",
+        "https://hunter/hunter@git.invalid/home.git",
         "ada:hunter/hunter@git.invalid:home.git",
         "ada@example.org:hunter/hunter@git.invalid/home.git",
         "ada@example.org:hunter@git.invalid/home.git",
         "ada@example.org:hunter/@git.invalid/home.git",
         "https://hunter.hunter/hunter@git.invalid/home.git",
         "https://ada.hunter:1815/@git.invalid/home.git",
-        "hunter@git.invalid/ada/home.git",
-        "hunter@git.invalid/ada/home",
     ] {
-        for value in ["'X'", "{ folder: 'X' }", "{ git: 'X' }", "{ git: /srv/git, path: 'X' }"] {
+        let branch = branch_at(address);
+        let shown = format!("{branch} {branch:?}");
+        assert!(shown.contains("of …@git.invalid") && !shown.contains("hunter"), "{shown}");
+
+        for value in ["'X'", "{ folder: 'X' }", "{ git: /srv/git, path: 'X' }"] {
             assert_refused_unquoted(&format!("policies: {}", value.replace('X', address)));
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_error_of_git_repeats_no_part_of_a_possible_login() {
+    let server = free_address();
+    for scheme in ["http", "https", "ssh", "git"] {
+        let branch = branch_at(&format!("{scheme}://{server}/hunter@git.invalid/home.git"));
+
+        let said = branch.check_remote().await.expect_err("nothing listens").describe();
+
+        assert!(scheme != "http" || said.contains("…@git.invalid/home.git"), "{said}");
+        for part in ["hunter", &server.ip().to_string(), &server.port().to_string()] {
+            assert!(!said.contains(part), "{said}");
         }
     }
 }
@@ -59,6 +93,9 @@ fn an_at_sign_that_ends_no_login_is_accepted() {
         "git@git.invalid:volume/@git/home.git",
         "git@git.invalid:/home/ada@example.org/home.git",
         "ssh://git@git.invalid/volume/@git/home.git",
+        "git@git.invalid:ada@example.org/h.git",
+        "https://git.invalid/~ada@example.org/home.git",
+        "http://nas:3000/@ada/home.git",
         "https://git.invalid/%40ada/home.git",
         "/srv/ada@example.org/home.git",
     ] {

@@ -156,7 +156,7 @@ impl Mirror<'_> {
         if self.branch.transport == GitTransport::File {
             arguments.push(LOCAL_UPLOAD_PACK);
         }
-        arguments.extend(["--", &self.branch.url, reference]);
+        arguments.extend(["--", self.branch.url.reveal(), reference]);
         arguments
     }
 
@@ -183,6 +183,7 @@ impl Mirror<'_> {
         if self.branch.transport == GitTransport::File && error.sentence.contains(NO_REPOSITORY) {
             error.remedy = Some(HIDDEN_REPOSITORY);
         }
+        error.sentence = self.branch.url.mask_in(&error.sentence);
         error
     }
 
@@ -259,7 +260,7 @@ impl Mirror<'_> {
         }
         self.delete();
         self.prepare().await?;
-        self.git(&arguments, limits).await?;
+        self.git(&arguments, limits).await.map_err(|failed| self.remote_error(failed))?;
         Ok(())
     }
 
