@@ -177,6 +177,8 @@ impl Interview<'_> {
         let current = tariff.price_text();
         let text = format!("What does a kWh cost, such as 0.32 EUR? Enter keeps {current}");
         if let Some(price) = self.ask.optional(&text, options::price)? {
+            // The question showed a currency, so it applies even if it was only assumed.
+            tariff.price = Some(tariff.price());
             tariff.set_price(price);
         }
         for host in self.home.sleepers() {
