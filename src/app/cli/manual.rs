@@ -269,6 +269,8 @@ const SYNONYMS: [(&str, &str); 12] = [
 ];
 
 const GUEST_TIP: &str = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
+const SCHEDULE_TIP: &str = "`spot agenda` shows the schedule, and `spot advise` helps to change it";
+const LINK_TIP: &str = "for a link that wakes a host, see \"Give the family a link\" in the manual";
 const SKIP_TIP: &str = "`spot down HOST --from tomorrow --for 1d` skips tomorrow";
 const HOLIDAY_TIP: &str =
     "`spot down HOST --from \"Fri 18:00\" --for 14d` keeps a host off for two weeks";
@@ -277,7 +279,9 @@ const ALL_TIP: &str = "name each host, as in `spot down host2 host3`; `spot stat
 const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
 
 /// Words that are no command, each with a tip on where to find what the user may be looking for.
-const TIPS: [(&str, &str); 8] = [
+const TIPS: [(&str, &str); 10] = [
+    ("schedule", SCHEDULE_TIP),
+    ("link", LINK_TIP),
     ("skip", SKIP_TIP),
     ("holiday", HOLIDAY_TIP),
     ("saved", SAVINGS_TIP),

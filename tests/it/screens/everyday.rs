@@ -148,9 +148,15 @@ fn a_voter_while_all_hosts_are_on() {
 #[test]
 fn wrong_guesses_show_the_form_that_works() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 10:00");
-    for guess in
-        ["down --all", "skip", "saved", "up host3 --until tonight", "down host2 --from tomorrow"]
-    {
+    for guess in [
+        "down --all",
+        "skip",
+        "schedule",
+        "link",
+        "saved",
+        "up host3 --until tonight",
+        "down host2 --from tomorrow",
+    ] {
         scene.spot(guess);
     }
     scene.matches("wrong-guesses");
