@@ -202,13 +202,13 @@ impl Browser {
 
     async fn log_in(&self, home: &Home) {
         self.goto(&home.url("/login")).await;
-        self.fill_in_login().await;
+        self.fill_in_login(PASSWORD).await;
     }
 
-    async fn fill_in_login(&self) {
+    async fn fill_in_login(&self, password: &str) {
         let field = |name| self.client.find(Locator::Id(name));
         field("name").await.expect("a name").send_keys("anna").await.expect("typed");
-        field("password").await.expect("a password").send_keys(PASSWORD).await.expect("typed");
+        field("password").await.expect("a password").send_keys(password).await.expect("typed");
         self.click("button.primary").await;
         self.until("document.querySelector('form[action=\"/logout\"]')").await;
     }
@@ -306,7 +306,7 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
 
         // The login comes first if it is needed, then the effects, and only there the button.
         browser.click(&format!("{host3} a.switch")).await;
-        browser.fill_in_login().await;
+        browser.fill_in_login(PASSWORD).await;
         browser.until("location.pathname === '/ask/up/host3'").await;
         browser.loads("host3 will be on for 2 h").await;
         browser.click("a[href='?hours=4']").await;
@@ -874,12 +874,7 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
 
         browser.goto(&format!("{url}login")).await;
-        let field = browser.client.find(Locator::Id("name")).await.expect("a name");
-        field.send_keys("anna").await.expect("typed");
-        let field = browser.client.find(Locator::Id("password")).await.expect("a password");
-        field.send_keys(password).await.expect("typed");
-        browser.click("button.primary").await;
-        browser.until("document.querySelector('form[action=\"/logout\"]')").await;
+        browser.fill_in_login(password).await;
 
         if let Some(place) = std::env::var_os("SPOT_PICTURES") {
             demo.says(PAST_WEEK_IS_COMPLETE);
@@ -923,18 +918,22 @@ fn the_past_week_of_the_three_tiers_is_drawn() {
         browser.until("/\\b168\\sh/.test(document.getElementById('past').innerText)").await;
 
         if let Some(place) = std::env::var_os("SPOT_PICTURES") {
-            let clip = "const { x, y, width, height } =
-                document.getElementById('past').getBoundingClientRect();
-                return { x, y, width, height, scale: 1 }";
+            browser.goto(&format!("{url}login")).await;
+            browser.fill_in_login(line.split('`').nth(1).expect("the password is printed")).await;
+            book_some_days(browser, url).await;
+
+            browser.emulate(1280, "light").await;
+            let clip = "const week = document.querySelector('h1').closest('section');
+                const height = scrollY + week.getBoundingClientRect().bottom + 12;
+                return { x: 0, y: 0, width: 1280, height, scale: 1 }";
             let place = Path::new(&place).join("three-tiers.png");
             browser.cropped_picture(browser.script(clip).await, &place).await;
         }
     });
 }
 
-/// Takes pictures on a desktop by day and on a phone by night.
-async fn pictures(browser: &Browser, url: &str, place: &Path) {
-    // host3 is booked for Thursday and Saturday, so that host2 can skip Thursday's evening.
+/// Books host3 for Thursday and Saturday, so that host2 can skip Thursday's evening.
+async fn book_some_days(browser: &Browser, url: &str) {
     for action in [
         "on/host3?from=2026-11-26T12:00&until=2026-11-26T23:30",
         "off/host2?from=2026-11-26T17:00&until=2026-11-26T23:00",
@@ -944,6 +943,11 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.click("button.primary").await;
         browser.until("location.pathname === '/week'").await;
     }
+}
+
+/// Takes pictures on a desktop by day and on a phone by night.
+async fn pictures(browser: &Browser, url: &str, place: &Path) {
+    book_some_days(browser, url).await;
 
     browser.emulate(1280, "light").await;
     browser.picture(&place.join("week.png")).await;
