@@ -91,9 +91,9 @@ pub struct AlertKey {
 impl From<&Problem> for AlertKey {
     fn from(problem: &Problem) -> AlertKey {
         use AlertTopic::*;
-        let mut topics =
-            [Lost, NoQuorum, Rescue, Trouble, PolicyRefused, PolicyUnreached].into_iter();
-        let topic = topics.find(|topic| topic.code() == problem.code.as_str());
+        let topic = [Lost, NoQuorum, Rescue, Trouble, PolicyRefused, PolicyUnreached]
+            .into_iter()
+            .find(|topic| topic.code() == problem.code.as_str());
         AlertKey {
             topic: topic.unwrap_or_else(|| AlertTopic::Blocked(problem.code.clone())),
             host: problem.host.as_ref().map(ToString::to_string),
@@ -208,8 +208,12 @@ const MAX_EVENT_AGE: Duration = Duration::from_mins(10);
 
 /// The events in this status. `began` is the first turn of the running service.
 pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
-    let blocks = status.holds.iter().filter(|block| block.code.has(Flag::Event));
-    let mut found = Vec::from_iter(blocks.filter_map(|block| block_alert(block, status)));
+    let mut found: Vec<_> = status
+        .holds
+        .iter()
+        .filter(|block| block.code.has(Flag::Event))
+        .filter_map(|block| block_alert(block, status))
+        .collect();
     found.extend(status.hosts.iter().flat_map(|host| host_events(host, began, status)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
@@ -254,6 +258,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
         let remedy = "spot doctor tries to fetch the policies and shows the error";
         found.extend(Alert::defined(AlertTopic::PolicyUnreached.cluster_key(), sentence, remedy));
     }
+
     for host in &status.hosts {
         if has_stopped_responding(host, status) {
             found.extend(lost_host_alert(host, status));
@@ -263,6 +268,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
             found.extend(rescues.filter_map(|reason| rescue_alert(host, reason, status)));
         }
     }
+
     let blocks = status.holds.iter().filter(|block| !block.code.has(Flag::Event));
     found.extend(blocks.filter_map(|block| block_alert(block, status)));
     found
@@ -297,6 +303,7 @@ fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
     } else {
         format!("{name} stopped responding")
     };
+
     let remedy = if host.frozen {
         format!("spot wakes no frozen host; switch {name} on, or spot unfreeze {name}")
     } else if had_power_cut {
@@ -306,6 +313,7 @@ fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
     } else {
         format!("check {name}; switch it on, or spot up {name}")
     };
+
     let mut alert = Alert::defined(AlertTopic::Lost.host_key(host), sentence, remedy)?;
     if status.standalone {
         alert.after = REBOOT_GRACE - LOST_AFTER;
@@ -352,6 +360,7 @@ fn no_quorum_alert(status: &Status) -> Option<Alert> {
     if !just_lost.is_empty() {
         sentence += &format!("; {just_lost} went down just before");
     }
+
     let remedy = "spot quorum shows whose votes are missing";
     Alert::defined(AlertTopic::NoQuorum.cluster_key(), sentence, remedy)
 }
@@ -368,11 +377,13 @@ pub(crate) fn block_alert(block: &BlockView, status: &Status) -> Option<Alert> {
     {
         return None;
     }
+
     // A host that wastes power is reported sooner than after a day, because a daily window ends
     // its block before that.
     if concerns_unneeded_host(block, status, &StateCode::On) {
         alert.after = alert.after.min(WASTES_POWER_FOR);
     }
+
     // If no host is the cause, the backup may still work: a hook script may enable the job's
     // storage, which the API does not always show. PVE itself reports a job that fails.
     let is_uncertain = block.code == BlockCode::BackupMissed && block.host.is_none();
@@ -455,6 +466,7 @@ fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Opti
         ),
         _ => return None,
     };
+
     let sentence =
         format!("{name} stays on at least until {until:.0}, because {}", reason.sentence);
     let wording = Wording { sentence, remedy };
@@ -472,6 +484,7 @@ fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
     } else {
         (Severity::Warning, format!("{ended_by} ended the request by {by} for {name}"))
     };
+
     let remedy = format!("if it is still needed, run spot up {name}");
     let key = AlertTopic::LeaseEnded { holder: by.clone() }.host_key(host);
     let alert = event_alert(key, AlertKind::Hosts, severity, Wording { sentence, remedy });
@@ -488,6 +501,7 @@ fn commit_alert(status: &Status) -> Option<Alert> {
     if !is_news(policy.taken?, status) || changes.is_empty() {
         return None;
     }
+
     let subject = policy.subject.as_deref().unwrap_or("a commit");
     let sentence =
         format!("the commit \"{subject}\" by {author} is in force: {}", changes.join("; "));

@@ -47,6 +47,7 @@ pub(super) fn refusals(
     let mut blocks: Vec<Blocked> =
         refusals.iter().filter(|refusal| !refusal.waiting).map(as_block).collect();
     let refused_now: BTreeSet<_> = blocks.iter().map(subject).collect();
+
     for (key, record) in ledger.blocked.iter() {
         let earlier = abandoned_power_off(key, refusals, ledger)
             .or_else(|| refusal_awaiting_answers(key, record, plan, now));
@@ -78,6 +79,7 @@ fn refusal_awaiting_answers(
     if until.is_some_and(|until| until <= now) {
         return None;
     }
+
     let is_same_move = |purpose: &Move| match purpose.guest() {
         Some(guest) => key.guest == Some(guest),
         None => purpose.host() == host,
@@ -90,6 +92,7 @@ fn refusal_awaiting_answers(
     if !awaits_answers || is_in_plan {
         return None;
     }
+
     let BlockKey { code, host, guest } = key.clone();
     let sentence = record.sentence.clone();
     Some(Blocked { code, host, guest, part: None, until, sentence, remedy })
@@ -120,6 +123,7 @@ pub(super) fn changes(
     for block in &plan.blocked {
         current.entry(block.key()).or_default().insert(block.sentence.clone());
     }
+
     let mut entries = Vec::new();
     for (key, sentences) in &current {
         let sentence = sentences.iter().cloned().collect::<Vec<_>>().join("; ");
@@ -130,6 +134,7 @@ pub(super) fn changes(
             Some(_) | None => entries.push(first_report(key, sentence, refusals)),
         }
     }
+
     if !is_observation_complete {
         return entries;
     }
@@ -202,6 +207,7 @@ mod tests {
             waiting: true,
             costly: false,
         }];
+
         let declined =
             DeclinedPowerOff { code: code.clone(), ..DeclinedPowerOff::after(None, now) };
         let sentence = String::new();
@@ -211,6 +217,7 @@ mod tests {
         let refused = Entry::Refused { request, clause, sentence: sentence.clone(), advice };
         let declined = Entry::PowerOffDeclined { host: host.clone(), declined };
         let lifted = Entry::BlockLifted { code, host: Some(host), guest: None, sentence };
+
         for (entry, shown) in [(refused, 0), (declined, 1), (lifted, 0)] {
             apply(&mut ledger, now, &entry).unwrap();
             assert_eq!(

@@ -57,10 +57,12 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
     if host.record.drained().is_some_and(|drain| !host.was_sent_down_after(drain.since)) {
         return Err(StaysOn::Drained);
     }
+
     // A person has confirmed the test, which wakes the host again at once.
     if host.is_in_test_wake() {
         return if host.can_be_reached() { Ok(()) } else { Err(StaysOn::NoSender) };
     }
+
     if host.has_lease() && !host.leases_are_suspended() {
         return Err(StaysOn::Leased);
     }
@@ -70,6 +72,7 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
     if host.down_command().is_some() {
         return Ok(());
     }
+
     // From here on, nobody has asked for the power-off.
     if host.is_scheduled() && !host.schedule_is_suspended() {
         return Err(StaysOn::Scheduled);
@@ -155,6 +158,7 @@ impl HostFacts<'_> {
                 BTreeSet::new()
             }
         });
+
         self.policy.opening(self.name, self.now, &backups).is_some()
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
     }
@@ -240,6 +244,7 @@ pub fn bounds(
         .map(|(host, _)| host.clone())
         .collect();
     let known_off = ledger.hosts.iter().filter(|(_, record)| record.presence() == Presence::Off);
+
     Bounds {
         mode: settings.mode,
         spare: policy.quorum().spare,
@@ -308,11 +313,10 @@ fn never(policy: &Policy, seen: &Observation) -> BTreeSet<HostName> {
 
 /// Hosts for which an inhibitor is switched off.
 fn ignoring(policy: &Policy, inhibitor: Inhibitor) -> BTreeSet<HostName> {
-    let ignores_it = |host: &Host| host.uninhibited.contains(&inhibitor);
     policy
         .hosts()
         .iter()
-        .filter(|(_, host)| ignores_it(host))
+        .filter(|(_, host)| host.uninhibited.contains(&inhibitor))
         .map(|(name, _)| name.clone())
         .collect()
 }

@@ -208,6 +208,7 @@ impl CommandContext<'_> {
             // A preview is shown but never carried out.
             Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };
+
         self.ensure_token_may_write(command)?;
         self.ensure_confirmed_in_dry_run(command, &accepted, requester)?;
         Ok(accepted)
@@ -233,6 +234,7 @@ impl CommandContext<'_> {
         if !self.seen.permissions().is_some_and(|permissions| permissions.read_only()) {
             return Ok(());
         }
+
         let members = self.seen.members();
         match command.hosts_to_drain().iter().find(|host| members.contains(*host)) {
             Some(host) => Err(CommandReply::refused(
@@ -270,6 +272,7 @@ impl CommandContext<'_> {
                 format!("name at most {HOSTS_AT_MOST}"),
             ));
         }
+
         let mut accepted = Accepted::default();
         for (index, name) in hosts.iter().enumerate() {
             let is_repeated = hosts[..index].contains(name);
@@ -295,6 +298,7 @@ impl CommandContext<'_> {
                 ),
             });
         };
+
         if self.seen.quorate.is_some() && !self.seen.knows(name) {
             return Err(CommandReply::refused(
                 format!("the policy names {name}, but the cluster has no such host"),
@@ -320,8 +324,12 @@ impl CommandContext<'_> {
 
     /// The remedy for a missing or unknown name of a host.
     fn known_hosts(&self) -> String {
-        let hosts = self.policy.into_iter().flat_map(|policy| policy.hosts().keys());
-        let names: Vec<&str> = hosts.map(HostName::as_str).collect();
+        let names: Vec<&str> = self
+            .policy
+            .into_iter()
+            .flat_map(|policy| policy.hosts().keys())
+            .map(HostName::as_str)
+            .collect();
         if names.is_empty() {
             "write a policy first; policies/homelab.yaml is an example to start from".to_owned()
         } else {
@@ -412,6 +420,7 @@ impl CommandContext<'_> {
         if !self.seen.is_member(host) {
             return Vec::new();
         }
+
         let health = self.ledger.host(host).upkeep.health.updated_by(self.seen, host);
         let mut sentences = Vec::new();
         for (pool, kind, _) in health.running_scans() {
@@ -439,6 +448,7 @@ impl CommandContext<'_> {
         if let Some(obstacle) = self.facts().and_then(|facts| sender::against_test(&facts, name)) {
             return Err(CommandReply::blocked_by(&obstacle));
         }
+
         if self.ledger.host(name).drained().is_some() {
             return Err(refused!("in_use/drained", host = name));
         }
@@ -453,11 +463,13 @@ impl CommandContext<'_> {
                 refused!("in_use/others", host = name, leases)
             });
         }
+
         let id = host_id(CommandWant::TestWake, name);
         if self.ledger.test_wakes.contains_key(name) {
             let sentence = format!("the test wake of {name} is already running");
             return Ok(Accepted::saying(sentence.into()).with_follow_id(id));
         }
+
         let entry = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
         let sentence = if self.seen.is_absent(name) {
             text!(REPLIES, "prove/off", host = name)
@@ -529,7 +541,9 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
         | Question::WakeAddress(host) => hosts.contains(host),
         _ => false,
     };
-    let mut questions = BTreeSet::from_iter(seen.answers.keys().filter(may_have_changed).cloned());
+
+    let mut questions: BTreeSet<_> =
+        seen.answers.keys().filter(may_have_changed).cloned().collect();
     if matches!(command, Command::Drain { .. }) {
         // The last sentence of a drain names the replication jobs and storages that remain on the
         // host.

@@ -41,6 +41,7 @@ impl<S: Backend> Service<S> {
         if self.backend.now().civil < service_started + HEARTBEAT_TIMEOUT {
             return None;
         }
+
         let leases = &ledger.host(host).leases;
         let new_lease = leases.iter().find(|lease| lease.by == holder)?;
         let dead_lease = leases.iter().find(|lease| {

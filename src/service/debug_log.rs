@@ -14,12 +14,13 @@ pub(super) fn poll(seen: &Observation) {
     if !tracing::enabled!(Level::DEBUG) {
         return;
     }
+
     let mut parts = vec![match &seen.seen_from {
         Some(host) => format!("read from {host}"),
         None => "no host was read".to_owned(),
     }];
     if let Some(quorate) = seen.quorate {
-        let members = Vec::from_iter(seen.members().iter().map(ToString::to_string));
+        let members: Vec<_> = seen.members().iter().map(ToString::to_string).collect();
         parts.push(if quorate { "quorate" } else { "not quorate" }.to_owned());
         parts.push(format!("members: {}", members.join(" ")));
         parts.push(format!("guests: {}", seen.guests.len()));
@@ -27,6 +28,7 @@ pub(super) fn poll(seen: &Observation) {
         parts.push(format!("running tasks: {running}"));
     }
     parts.extend(seen.gaps.iter().map(|gap| format!("missing {}: {}", gap.what, gap.why)));
+
     tracing::debug!("poll: {}", escaped(&parts.join("; ")));
 }
 
@@ -43,6 +45,7 @@ impl CheckInput<'_> {
         if !tracing::enabled!(Level::DEBUG) {
             return;
         }
+
         let mut cleared_to_leave = BTreeSet::new();
         for (purpose, request) in requests {
             let refusal = ruling.refusals.iter().find(|refusal| refusal.request == *request);
@@ -68,6 +71,7 @@ impl CheckInput<'_> {
         if self.seen.is_machine(host) || self.seen.standalone.is_some() {
             return String::new();
         }
+
         let leaving = others.iter().chain([host]).cloned().collect();
         match spot_gate::remaining_votes(self.under_way, self.seen, self.bounds)(&leaving) {
             Some(tally) => format!(

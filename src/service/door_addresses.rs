@@ -206,6 +206,7 @@ impl<S: Backend> Service<S> {
         let Some(door) = self.doors.get(holder) else { return false };
         let door = self.context(seen, now).with_guest_number(holder, door);
         let ledger = self.store.ledger();
+
         let stands_in = match self.door_addresses.orders.borrow().get(Door::name(holder)) {
             Some(order) => matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting),
             // The door has no order before the first turn. A call then counts unless the guest was
@@ -220,6 +221,7 @@ impl<S: Backend> Service<S> {
         {
             return false;
         }
+
         let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
         let Some(in_force) = &self.policy else { return false };
         let watch = self.door_addresses.watches.entry(holder.to_owned()).or_insert_with(|| {
@@ -239,6 +241,7 @@ impl<S: Backend> Service<S> {
     ) -> Result<(), JournalError> {
         self.door_addresses.learn_host_addresses(seen);
         self.door_addresses.watches.retain(|holder, _| seen.doors.contains_key(holder));
+
         for (holder, door) in &seen.doors {
             let ledger = self.store.ledger();
             plan.blocked
@@ -266,10 +269,14 @@ impl<S: Backend> Service<S> {
                 plan.blocked.push(unusable);
                 None
             });
+
         let state = self.listener_state(holder, door, policy, plan, seen, now);
         let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
-        let watch = self.door_addresses.watches.entry(holder.to_owned());
-        let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, state.stop, now.civil));
+        let watch = self
+            .door_addresses
+            .watches
+            .entry(holder.to_owned())
+            .or_insert_with(|| AddressWatch::resumed(&known, state.stop, now.civil));
         watch.callers.follow(state.reception, state.stop, door.idle, now.civil);
         watch.follow_answers(&state, now.civil);
         let ListenerState { duty, report, .. } = state;
@@ -305,6 +312,7 @@ impl<S: Backend> Service<S> {
             }
             plan.blocked.extend(watch.trouble(name, &sleeper, &report, now.civil));
             plan.blocked.extend(door_address::wrong_address(name, door, &sleeper, seen, ledger));
+
             let ports = own_address.ports.clone();
             let gateway = own_address.gateway;
             let ignored = self.door_addresses.ignored(door);
@@ -328,6 +336,7 @@ impl<S: Backend> Service<S> {
         let is_open = door_is_open(door, seen, ledger, plan);
         let sleep = if is_open { Sleep::MayRun } else { door_address::sleep(door, seen, ledger) };
         let duty = self.duty(holder, door, sleep, seen, now);
+
         let name = Door::name(holder);
         let report = self.door_addresses.reports.borrow().get(name).cloned().unwrap_or_default();
         let reception = match duty {
@@ -336,6 +345,7 @@ impl<S: Backend> Service<S> {
             Ok(Duty::Silent | Duty::Finish) => Reception::Unknown,
             Err(_) => Reception::Closed,
         };
+
         let duty = match duty {
             Ok(duty) => duty,
             // A closed door does not listen, so no request would ever show its block. The block is
@@ -347,6 +357,7 @@ impl<S: Backend> Service<S> {
                 Duty::Silent
             }
         };
+
         let stop = if is_open {
             DoorStop::default()
         } else {
@@ -369,6 +380,7 @@ impl<S: Backend> Service<S> {
         if self.settings.mode != Mode::Act {
             return Ok(Duty::Silent);
         }
+
         let context = self.context(seen, now);
         let is_starting = self.store.ledger().door_lease(holder).is_some();
         match sleep {
@@ -398,6 +410,7 @@ fn show_closed(plan: &mut Plan, holder: &str, door: &Door, until: Timestamp) {
         DoorTarget::GuestNamed(_) => closed,
         DoorTarget::Host(host) => closed.host(host),
     };
+
     let shown = plan.reports.closed_doors.entry(holder.to_owned()).or_insert(closed);
     plan.blocked.retain(|block| block != shown);
     shown.until = shown.until.max(Some(until));

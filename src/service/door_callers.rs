@@ -67,6 +67,7 @@ impl DoorCallers {
         } else {
             self.listens_since = None;
         }
+
         match reception {
             Reception::GuestRuns => {
                 self.since_shutdown = SinceShutdown::NothingHeard;
@@ -97,9 +98,11 @@ impl DoorCallers {
         if !is_listed && !self.may_be_reconnecting(known.is_share(client, now), now) {
             return true;
         }
+
         if is_listed || self.reconnecting.len() < RECONNECTING_AT_MOST {
             self.reconnecting.insert(client, now);
         }
+
         let has_waited = self.since_shutdown == SinceShutdown::WasClosed
             || self.heard_from().is_none_or(|from| from + RECONNECT_WAKE_DELAY <= now);
         has_waited && !self.must_fall_silent(client, known, now)

@@ -119,17 +119,16 @@ impl DoorVisits {
 impl<S: Backend> Service<S> {
     /// Sets the doors of `spot.yaml`, by their names.
     pub fn set_doors(&mut self, doors: &BTreeMap<String, Door>) {
-        let by_holder = |(name, door): (&String, &Door)| (Door::holder(name), door.clone());
-        self.doors = doors.iter().map(by_holder).collect();
+        self.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
     }
 
     /// The doors for an observation: guests that `spot.yaml` names by name have their numbers.
     pub(super) fn observed_doors(&self, seen: &Observation) -> BTreeMap<String, Door> {
         let context = self.context(seen, seen.at);
-        let numbered = |(holder, door): (&String, &Door)| {
-            (holder.clone(), context.with_guest_number(holder, door))
-        };
-        self.doors.iter().map(numbered).collect()
+        self.doors
+            .iter()
+            .map(|(holder, door)| (holder.clone(), context.with_guest_number(holder, door)))
+            .collect()
     }
 
     /// After a restart, each door in use counts as having had a request now. A quick restart later
@@ -189,11 +188,13 @@ impl<S: Backend> Service<S> {
                 }
             }
         }
+
         for entry in &mut entries {
             if let Entry::DoorCalled { door, caller, reconnects, .. } = entry {
                 *reconnects = self.door_addresses.is_reconnecting(door, caller.client);
             }
         }
+
         self.store.record(now, &entries)?;
         Ok(closed)
     }

@@ -55,12 +55,14 @@ impl EnergyCounter {
         now: Moment,
     ) -> Option<Entry> {
         self.add_time_since_last_turn(now);
+
         let samples = power_samples(policy, plan, seen, ledger);
         if samples.is_empty() && self.used.is_empty() {
             return None;
         }
         self.last = Some((now, samples));
         self.price = self.price_now(seen, price);
+
         let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let month = now.civil.to_zoned(zone).strftime("%Y-%m").to_string();
         let is_due =
@@ -152,10 +154,12 @@ impl PowerSample {
         let cost = |amount: EnergyAmount| {
             price.map(|price| (amount.millijoules as f64 * price as f64 / 3.6e6) as i64)
         };
+
         let drawn = energy(self.draw.watts);
         let saved = self.saves.map(energy).unwrap_or_default();
         let used =
             EnergyUse { saved, cost: cost(drawn), saved_cost: cost(saved), ..EnergyUse::default() };
+
         let is_off = self.saves.is_some();
         if !self.draw.measured {
             EnergyUse { estimated: drawn, ..used }

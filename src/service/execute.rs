@@ -48,12 +48,15 @@ pub async fn send_cleared<S: Backend>(
     if cleared.is_empty() {
         return Ok(());
     }
+
     let now = backend.now();
     let (entries, intents) = prepare_intents(&cleared, because, store.ledger(), now);
     store.record(now, &entries)?;
+
     let written_at = backend.now();
     let mut answers: FuturesUnordered<_> =
         intents.into_iter().map(|intent| send(intent, written_at, backend)).collect();
+
     let mut all_written = Ok(());
     while let Some(answer) = answers.next().await {
         let answer_written = store.record(backend.now(), &[answer]);
@@ -115,6 +118,7 @@ fn prepare_intents<'a>(
                 id
             }
         };
+
         let by_configured_votes = clearance.by_configured_votes();
         let event = OperationEvent::Intended {
             request_id,

@@ -130,6 +130,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
         let text = format!("{} {}", view.who, view.sentence).to_lowercase();
         words.iter().all(|word| text.contains(word) || names_guest(&text, word, criteria))
     };
+
     let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
     for _ in 0..PAGES_PER_SEARCH {
         let filter = HistoryFilter {
@@ -140,6 +141,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
             ..HistoryFilter::default()
         };
         let page = read(&journal, &filter)?;
+
         for stored in page.iter().rev() {
             if found.entries.len() == criteria.limit {
                 return Ok(found);
@@ -151,6 +153,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
                 found.entries.push(view);
             }
         }
+
         if page.len() < ENTRIES_PER_PAGE as usize {
             found.before = None;
             found.looked_to = None;
@@ -162,12 +165,12 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
 
 /// Whether `text` has the number of a guest that is called `name`.
 fn names_guest(text: &str, name: &str, criteria: &HistorySearch) -> bool {
-    let mut called =
-        criteria.guest_names.iter().filter(|(_, known)| known.eq_ignore_ascii_case(name));
-    called.any(|(vmid, _)| {
-        let number = vmid.to_string();
-        text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|word| word == number)
-    })
+    criteria.guest_names.iter().filter(|(_, known)| known.eq_ignore_ascii_case(name)).any(
+        |(vmid, _)| {
+            let number = vmid.to_string();
+            text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|word| word == number)
+        },
+    )
 }
 
 /// What happened to every host since `from`, for the timeline.

@@ -52,6 +52,7 @@ pub(super) fn ended(
             hook: hook.clone(),
             failure: failure.cloned(),
         });
+
         let prepares_sleep = run.point == HookPoint::BeforeOff && record.hooks.prepared.is_some();
         if let Some(why) = failure
             && prepares_sleep

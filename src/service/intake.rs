@@ -28,12 +28,14 @@ impl<S: Backend> Service<S> {
         if self.policy_updates.len() > POLICY_UPDATES_AT_MOST {
             self.policy_updates.pop_front();
         }
+
         let commit_before = self.policy.as_ref().map(|in_force| in_force.commit.clone());
         let journaled = self
             .start()
             .and_then(|()| self.handle_policy_update())
             .and_then(|()| self.resume_timers())
             .and_then(|()| self.report_reachability());
+
         // A new policy often comes with a new backup job, or with the rights that it needs.
         if let Some(commit_before) = commit_before
             && self.policy.as_ref().is_some_and(|in_force| in_force.commit != commit_before)
@@ -44,8 +46,10 @@ impl<S: Backend> Service<S> {
                 Question::Storages,
             ]);
         }
+
         self.note_calls(&inbox.calls, self.backend.now());
         self.note_visits(&inbox.visits, self.backend.now());
+
         if !inbox.commands.is_empty() {
             self.recheck_senders();
         }
@@ -58,6 +62,7 @@ impl<S: Backend> Service<S> {
                 self.queue_reply(submission.reply_to, journal_refusal(fault));
                 continue;
             }
+
             let entries_before = self.store.new_entries().len();
             self.handle_command(submission);
             let of_command = &self.store.new_entries()[entries_before..];
@@ -65,6 +70,7 @@ impl<S: Backend> Service<S> {
                 self.command_of_entry.insert(entry.seq, of_command[0].seq);
             }
         }
+
         for knock in inbox.knocks {
             self.handle_knock(&Knock { at: knock.at + self.backend.offset(), ..knock });
         }
@@ -77,10 +83,12 @@ impl<S: Backend> Service<S> {
         if self.started {
             return Ok(());
         }
+
         let ledger = self.store.ledger();
         let alive = self.store.last_alive();
         self.restart.previous_alive = alive;
         self.restart.was_killed = ledger.watched;
+
         let authority = self.store.authority();
         let mut entries = vec![Entry::Started {
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -91,12 +99,19 @@ impl<S: Backend> Service<S> {
         }];
         entries.extend(self.own_outage());
         self.store.record(self.backend.now(), &entries)?;
+
         self.resume_doors(self.backend.now());
         let now = self.backend.now().civil;
         self.questions.extend(detect::questions_after_restart(self.store.ledger(), now));
-        let leases = self.store.ledger().hosts.values().flat_map(|record| &record.leases);
-        let job_leases = leases.filter(|lease| lease.job_user().is_some());
-        self.silent_jobs = job_leases.map(|lease| lease.by.clone()).collect();
+        self.silent_jobs = self
+            .store
+            .ledger()
+            .hosts
+            .values()
+            .flat_map(|record| &record.leases)
+            .filter(|lease| lease.job_user().is_some())
+            .map(|lease| lease.by.clone())
+            .collect();
         self.started = true;
         Ok(())
     }
@@ -106,6 +121,7 @@ impl<S: Backend> Service<S> {
         let Knock { from, mac, .. } = knock;
         let now = self.backend.now();
         let Some(target) = self.watched_macs.borrow().get(mac).cloned() else { return };
+
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
         let judged = self.context(seen, now).knock(knock, &target);
@@ -149,12 +165,14 @@ impl<S: Backend> Service<S> {
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
         self.questions.extend(questions_to_refresh(&submission.command, seen));
+
         let (Accepted { entries, mut sentences, afterwards, follow, .. }, forecast) =
             self.judge(submission, seen, now)?;
         if let Some(forecast) = forecast {
             sentences.extend(missed_backups(&forecast.plan, &submission.command));
         }
         sentences.extend(afterwards);
+
         self.store.record(now, &entries).map_err(|fault| journal_refusal(&fault))?;
         end_now(&mut self.previous_turn.ends, &entries, now.civil);
         for host in entries.iter().filter_map(host_to_confirm) {
@@ -182,8 +200,9 @@ impl<S: Backend> Service<S> {
         let needs_plan = states_times(command)
             || matches!(command, Command::Preview { .. })
             || accepted.entries.iter().any(has_effects);
-        let Some(policy) = self.policy().filter(|_| needs_plan) else {
-            return Ok((accepted, None));
+        let policy = match self.policy() {
+            Some(policy) if needs_plan => policy,
+            Some(_) | None => return Ok((accepted, None)),
         };
         let forecast = self.plan_as_if(policy, &accepted.entries, seen, now)?;
 
@@ -225,6 +244,7 @@ impl<S: Backend> Service<S> {
     pub(super) fn questions_about_requested_guests(&self, inbox: &Inbox) -> Vec<Question> {
         let Some(seen) = &self.last_observation else { return Vec::new() };
         let context = self.context(seen, self.backend.now());
+
         let mut questions = Vec::new();
         for submission in &inbox.commands {
             let (guest, is_stop) = match &submission.command {
@@ -254,6 +274,7 @@ impl<S: Backend> Service<S> {
         let is_preview =
             |submission: &mut Submission| matches!(submission.command, Command::Preview { .. });
         let previews: Vec<Submission> = inbox.commands.extract_if(.., is_preview).collect();
+
         if let Some(seen) = &self.last_observation {
             for Submission { command, .. } in &previews {
                 self.questions.extend(questions_to_refresh(command, seen));
@@ -288,6 +309,7 @@ impl<S: Backend> Service<S> {
         if awaits_journal && let Some(trouble) = self.trouble.clone() {
             return Err(CommandReply::refused(trouble.sentence, trouble.remedy));
         }
+
         let now = self.backend.now();
         let (Accepted { entries, mut sentences, others, caution, .. }, forecast) =
             self.judge(submission, seen, now)?;
@@ -298,6 +320,7 @@ impl<S: Backend> Service<S> {
             let plan = Box::default();
             return Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends });
         };
+
         let Forecast { ledger, previous_turn, plan, published } = forecast;
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
@@ -309,6 +332,7 @@ impl<S: Backend> Service<S> {
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
         sentences.extend(missed);
+
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
         let plan = Box::new(published.plan);
@@ -329,6 +353,7 @@ impl<S: Backend> Service<S> {
                 "ask again when that is over: spot status",
             )
         })?;
+
         let mut previous_turn = self.previous_turn.clone();
         end_now(&mut previous_turn.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &previous_turn);
@@ -405,6 +430,7 @@ fn awaited_card_report(command: &Command, seen: &Observation) -> Option<Question
         Command::TestWake { host } => host,
         _ => return None,
     };
+
     let report = seen.report_question(host);
     let is_fresh = seen.age(&report).is_some_and(|age| age <= CARD_IS_FRESH_FOR);
     (seen.is_member(host) && !seen.is_machine(host) && !is_fresh).then_some(report)
@@ -417,11 +443,15 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
         Command::Down { hosts, .. } => hosts,
         _ => return Vec::new(),
     };
-    let missed = plan.blocked.iter().filter(|block| {
-        matches!(block.code, BlockCode::BackupMissed | BlockCode::BackupHeldOff)
-            && block.host.as_ref().is_some_and(|host| hosts.contains(host))
-    });
-    missed.map(|block| block.sentence.as_str().into()).collect()
+
+    plan.blocked
+        .iter()
+        .filter(|block| {
+            matches!(block.code, BlockCode::BackupMissed | BlockCode::BackupHeldOff)
+                && block.host.as_ref().is_some_and(|host| hosts.contains(host))
+        })
+        .map(|block| block.sentence.as_str().into())
+        .collect()
 }
 
 /// The host that must confirm the success of a command.

@@ -121,6 +121,7 @@ impl Journal {
             std::fs::create_dir_all(folder)
                 .map_err(|fault| JournalError::unwritable(&place, &fault))?;
         }
+
         let is_empty = std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
         let was_lost = had_a_journal(path) && is_empty;
         let lock = lock(path)?;
@@ -131,6 +132,7 @@ impl Journal {
                 "the journal {place} is gone or empty, and a new one begins: requests, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
             );
         }
+
         let connection = Connection::open(path).map_err(|fault| JournalError::of(&place, fault))?;
         let cluster = cluster.to_owned();
         let mut journal = Journal { connection, lock: Some(lock), place, file: None, cluster };
@@ -176,6 +178,7 @@ impl Journal {
             Err(Errno::EACCES) => return Err(JournalError::Closed { place }),
             Ok(()) | Err(_) => {}
         }
+
         let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
         let connection = Connection::open_with_flags(path, flags)
             .map_err(|fault| JournalError::of(&place, fault))?;
@@ -183,6 +186,7 @@ impl Journal {
         let mut journal = Journal { connection, lock: None, place, file: None, cluster };
         journal.connection.busy_timeout(BUSY_TIMEOUT).map_err(|fault| journal.fault(fault))?;
         journal.recognise()?;
+
         journal.cluster = journal
             .connection
             .query_row("SELECT cluster FROM entries ORDER BY seq DESC LIMIT 1", [], |row| {
@@ -223,9 +227,11 @@ impl Journal {
     fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
+
         for table in [ALIVE_TABLE, timers::TABLE, problems::TABLE] {
             self.connection.execute_batch(table).map_err(|fault| self.fault(fault))?;
         }
+
         let heartbeat = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
         let heartbeat = (heartbeat > 0).then(|| from_nanoseconds(heartbeat));
         let alive = ledger.noted_at.max(heartbeat);
@@ -273,6 +279,7 @@ impl Journal {
         let monotonic = i64::try_from(now.monotonic.as_millis()).unwrap_or(i64::MAX);
         let cluster = self.cluster.clone();
         let mut appended = Vec::with_capacity(drafts.len());
+
         let mut write = || -> rusqlite::Result<()> {
             let transaction = self
                 .connection
@@ -368,15 +375,17 @@ impl JournalStore {
         if entries.is_empty() {
             return Ok(());
         }
+
         let mut ledger = self.ledger.clone();
         let mut drafts = Vec::with_capacity(entries.len());
         for entry in entries {
             let mut draft = PendingEntry::of(entry, &ledger);
-            let effects = detect::apply(&mut ledger, now.civil, entry);
-            let effects = effects.map_err(|fault| self.journal.damaged(fault.to_string()))?;
+            let effects = detect::apply(&mut ledger, now.civil, entry)
+                .map_err(|fault| self.journal.damaged(fault.to_string()))?;
             draft.json["effects"] = serde_json::json!(effects);
             drafts.push(draft);
         }
+
         let seq_before = self.last_seq()?;
         let appended = match self.journal.append(&self.authority, now, &drafts) {
             Ok(appended) => appended,
@@ -385,9 +394,11 @@ impl JournalStore {
                 return Err(fault);
             }
         };
+
         self.ledger = ledger;
         let last_seq = appended.last().map_or(seq_before, |stored| stored.seq);
         self.new_entries.extend(appended);
+
         // Nothing is lost if a snapshot fails: replaying takes longer, and the next one is tried
         // after the next thousand entries.
         if seq_before / SNAPSHOT_EVERY != last_seq / SNAPSHOT_EVERY
@@ -408,6 +419,7 @@ impl JournalStore {
         if self.last_alive().is_some_and(|alive| alive <= now && now < alive + HEARTBEAT_INTERVAL) {
             return Ok(());
         }
+
         self.refresh()?;
         let write = || -> rusqlite::Result<()> {
             let transaction = self.journal.connection.unchecked_transaction()?;

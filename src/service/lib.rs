@@ -196,6 +196,7 @@ impl<S: Backend> Service<S> {
             timekeeping::Timekeeping::resume(restart::saved_clock(&store), &store, &mut backend);
         let signals = Signals::default();
         signals.set_clock_offset(backend.offset());
+
         let service_state = ServiceState {
             price: settings.price.clone(),
             ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
@@ -206,6 +207,7 @@ impl<S: Backend> Service<S> {
             store.last_alive(),
             backend.now().civil,
         );
+
         Service {
             backend,
             store,
@@ -326,6 +328,7 @@ impl<S: Backend> Service<S> {
             // A refused policy is not shown here, because the service's trouble names it.
             return PolicyView { reached, unreached, ..PolicyView::default() };
         };
+
         let ledger = self.store.ledger();
         PolicyView {
             commit: Some(in_force.commit.clone()),
@@ -370,6 +373,7 @@ impl<S: Backend> Service<S> {
         let Published { status, policy, stopped, .. } = &mut published;
         status.energy = self.energy.view(ledger, self.settings.price.as_ref());
         self.list_problems(status, &plan, &seen, stopped);
+
         let entries = self.store.take_new_entries();
         status.commands = self.commands.update(&commands::TurnSnapshot {
             policy: policy.as_deref(),
@@ -381,6 +385,7 @@ impl<S: Backend> Service<S> {
             now: now.civil,
         });
         self.questions.append(&mut self.commands.questions);
+
         for stored in &entries {
             self.tally.record(&stored.entry);
         }
@@ -390,6 +395,7 @@ impl<S: Backend> Service<S> {
             self.sleep_forecasts.forget_delays();
         }
         self.sleep_forecasts.add_to(&mut published);
+
         let published = Arc::new(published);
         self.log_and_broadcast(&entries);
         self.published.send_replace(published.clone());
@@ -397,6 +403,7 @@ impl<S: Backend> Service<S> {
             // A client that has disconnected does not cancel its command.
             let _ = reply_to.send(reply);
         }
+
         self.last_observation = Some(seen);
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));
         TurnReport { entries, published, requests_sent, revisit }

@@ -43,11 +43,13 @@ impl OnCauses {
         self.known.retain(|host, (at, _)| {
             ledger.host(host).member && (*at..*at + CAUSE_JOURNAL_INTERVAL).contains(&now)
         });
+
         let mut entries = Vec::new();
         let undecided = std::mem::take(&mut self.undecided);
         for (host, desired) in plan.desired.iter().filter(|(host, _)| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
             let known = self.known.get(host).map(|(_, known)| known);
+
             // Kinds are ordered by precedence, so a greater kind means that the known cause has
             // left the plan. Use and blocks may do so only because answers are being read again.
             let has_lapsed = known.is_some_and(|known| {
@@ -58,12 +60,14 @@ impl OnCauses {
                 && desired.reasons.iter().all(|reason| reason.source == ReasonSource::Notice);
             let since = undecided.get(host).copied().unwrap_or(now);
             let may_change = (since..since + ANSWER_GRACE).contains(&now);
+
             if (has_lapsed || may_get_lease) && may_change && !plan.questions.is_empty() {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
-                let watts =
-                    policy.host(host).and_then(|settings| while_on(settings, ledger.host(host)));
-                let watts = watts.map(|watts| watts.round() as u32);
+                let watts = policy
+                    .host(host)
+                    .and_then(|settings| while_on(settings, ledger.host(host)))
+                    .map(|watts| watts.round() as u32);
                 entries.push(Entry::OnFor { host: host.clone(), cause, watts });
             }
         }

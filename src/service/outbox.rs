@@ -195,8 +195,9 @@ impl Outbox {
     }
 
     pub fn sent(&self) -> SentProblems {
-        let open = self.open.iter();
-        let sent = open
+        let sent = self
+            .open
+            .iter()
             .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.sent_record()?)));
         SentProblems(sent.collect())
     }
@@ -236,6 +237,7 @@ impl Outbox {
         let now = status.at;
         self.follow(status, now);
         self.renew(status);
+
         let quiet =
             self.quiet.is_some_and(|quiet| quiet.contains(self.zone.to_datetime(now).time()));
         let mut contents = self.end_notices(now, quiet);
@@ -329,9 +331,12 @@ impl Outbox {
 
     /// The ends of incidents, and the ends that have waited long enough for the rest of theirs.
     fn end_notices(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
-        let open_states = self.open.values().filter(|open| !open.alert.is_event);
-        let open_incidents: BTreeSet<u64> =
-            open_states.filter_map(|open| Some(open.notified.as_ref()?.incident)).collect();
+        let open_incidents: BTreeSet<u64> = self
+            .open
+            .values()
+            .filter(|open| !open.alert.is_event)
+            .filter_map(|open| Some(open.notified.as_ref()?.incident))
+            .collect();
         let due_incidents: BTreeSet<u64> = self
             .unsent_ends()
             .filter(|(_, ended)| {
@@ -340,6 +345,7 @@ impl Outbox {
             })
             .map(|(_, ended)| ended.sent.incident)
             .collect();
+
         due_incidents.into_iter().filter_map(|incident| self.end_notice(incident, quiet)).collect()
     }
 
@@ -360,6 +366,7 @@ impl Outbox {
         if quiet && severity < Severity::Urgent {
             return None;
         }
+
         for key in &keys {
             self.over.remove(key);
         }
@@ -380,6 +387,7 @@ impl Outbox {
         if !self.open.values().any(|open| is_due_within(open, Duration::ZERO)) {
             return None;
         }
+
         self.incidents += 1;
         let incident = self.incidents;
         let mut new_alerts: Vec<&Alert> = Vec::new();
@@ -392,6 +400,7 @@ impl Outbox {
                 new_alerts.push(&open.alert);
             }
         }
+
         // The most severe first, then in order of their keys.
         new_alerts.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
         let severity = new_alerts.iter().map(|alert| alert.severity).max()?;
@@ -406,8 +415,11 @@ impl Outbox {
     /// The weekly message, once a warning has been open and unmentioned for that long.
     fn reminder(&mut self, status: &Status) -> Option<NoticeContent> {
         let notified = |problem: &Problem| self.open.get(&problem.into())?.notified.as_ref();
-        let warnings = status.problems.iter().filter(|problem| problem.needs_attention());
-        let warnings = Vec::from_iter(warnings.filter(|problem| notified(problem).is_some()));
+        let warnings: Vec<_> = status
+            .problems
+            .iter()
+            .filter(|problem| problem.needs_attention() && notified(problem).is_some())
+            .collect();
         let oldest = warnings
             .iter()
             .filter_map(|problem| notified(problem))
@@ -416,6 +428,7 @@ impl Outbox {
         if status.at < oldest + REMINDER_INTERVAL {
             return None;
         }
+
         for notified in self.open.values_mut().filter_map(|open| open.notified.as_mut()) {
             notified.at = status.at;
         }

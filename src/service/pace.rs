@@ -67,6 +67,7 @@ impl<S: Backend> Service<S> {
         questions.extend(gate_questions);
         questions.retain(|question| seen.can_answer(question));
         let has_new_question = questions.iter().any(|question| self.is_new(question, seen));
+
         let outcomes = detect::questions(self.store.ledger(), seen);
         questions.extend(outcomes.into_iter().filter(|question| seen.can_answer(question)));
         self.questions = questions;
@@ -76,9 +77,10 @@ impl<S: Backend> Service<S> {
     /// Whether a question is urgent because it was neither asked in this turn nor answered a moment
     /// ago. The question whether a powered-off host has come up is never urgent.
     fn is_new(&self, question: &Question, seen: &Observation) -> bool {
-        let answer = seen.answers.get(question);
-        let was_just_answered =
-            answer.is_some_and(|answer| seen.turn_began.since(answer.asked) < BUSY_INTERVAL);
+        let was_just_answered = seen
+            .answers
+            .get(question)
+            .is_some_and(|answer| seen.turn_began.since(answer.asked) < BUSY_INTERVAL);
         !was_just_answered
             && !self.questions.contains(question)
             && !self.can_wait(question, seen)
@@ -111,6 +113,7 @@ impl<S: Backend> Service<S> {
             || self.awaits_answers(seen)
             || PowerOffWatch::recently_refused(ledger, seen.at.civil)
             || is_drain_between_requests(plan, ledger);
+
         if is_busy {
             BUSY_INTERVAL
         } else if open_operations(ledger).next().is_some()
@@ -138,6 +141,7 @@ impl<S: Backend> Service<S> {
         if pace.is_zero() {
             return pace;
         }
+
         let next_change = plan.revisit_at.into_iter().chain(self.commands.next()).min();
         let Some(next_change) = next_change else { return pace.max(SOONEST) };
         let left = Duration::try_from(next_change.duration_since(now)).unwrap_or(Duration::ZERO);

@@ -48,8 +48,10 @@ enum RestoreStage {
 impl CutPlugs {
     /// The journal entries for the plugs that are on again.
     pub fn restored(&self) -> Vec<Entry> {
-        let done = self.0.values().filter(|plug| plug.stage == RestoreStage::Restored);
-        done.map(|plug| Entry::PlugRestored { host: plug.host.clone(), way: plug.way.clone() })
+        self.0
+            .values()
+            .filter(|plug| plug.stage == RestoreStage::Restored)
+            .map(|plug| Entry::PlugRestored { host: plug.host.clone(), way: plug.way.clone() })
             .collect()
     }
 }
@@ -103,6 +105,7 @@ impl<S: Backend> Service<S> {
             }
             plug.has_other_supply && plug.stage != RestoreStage::Restored
         });
+
         for (way, plug) in ledger.cut_plugs.iter() {
             self.plugs.0.entry(plug.cut_by).or_insert_with(|| CutPlug {
                 host: plug.host.clone(),
@@ -125,12 +128,14 @@ impl<S: Backend> Service<S> {
                 }
                 Err(why) => (RestoreStage::Failing(why), RETRY_DELAY),
             };
+
             if let RestoreStage::Failing(why) = &stage
                 && stage != plug.stage
             {
                 let blocked = blocked!("socket_off", host = plug.host, way = plug.way, why);
                 tracing::error!("{}", escaped(&blocked.sentence));
             }
+
             plug.stage = stage;
             plug.due = self.backend.now().monotonic + pause;
         }

@@ -57,6 +57,7 @@ impl<S: Backend> Service<S> {
                 return self.store.record(now, &[Entry::PolicyRefused { sentence }]);
             }
         };
+
         if ends_refusal || ledger.policy.as_ref() != Some(&commit.id) {
             let entry = self.policy_entry(&policy, &commit, now);
             self.store.record(now, &[entry])?;
@@ -100,11 +101,13 @@ impl<S: Backend> Service<S> {
         let Some(source) = self.source.as_ref().map(|source| source.borrow().clone()) else {
             return Ok(());
         };
+
         let now = self.backend.now();
         if source.successes > self.source_contacts.count {
             self.source_contacts.count = source.successes;
             self.source_contacts.last = Some(now.civil);
         }
+
         let was_reported = self.store.ledger().policies_unreached.is_some();
         let entry = match source.trouble {
             Some(sentence) if !was_reported && source.failures >= UNREACHED_AFTER => {

@@ -56,6 +56,7 @@ impl PowerOffWatch {
                 waiting.insert(host.clone(), block);
             }
         }
+
         // The waiting time keeps counting while an answer is missing or is being read again.
         let awaits_answers =
             |host: &HostName| !seen.is_complete() || plan.awaits(&Move::PowerOff(host.clone()));
@@ -72,6 +73,7 @@ impl PowerOffWatch {
                 abandoned.insert(host, block);
             }
         }
+
         let mut entries = Vec::new();
         for (host, block) in abandoned {
             self.waits.remove(&host);
@@ -83,8 +85,11 @@ impl PowerOffWatch {
 
     /// Whether a host was refused so recently that the cause may be removed at any moment.
     pub fn recently_refused(ledger: &Ledger, now: Timestamp) -> bool {
-        let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
-        declined.any(|declined| now < declined.since + QUICK_RETRY_PERIOD)
+        ledger
+            .hosts
+            .values()
+            .filter_map(|record| record.declined.as_ref())
+            .any(|declined| now < declined.since + QUICK_RETRY_PERIOD)
     }
 }
 
@@ -103,6 +108,7 @@ fn declined_entry(
     } else {
         Some(fingerprint(&host, seen, ledger))
     };
+
     let mut declined = DeclinedPowerOff {
         code: block.code,
         why: block.sentence,

@@ -219,11 +219,14 @@ impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
     pub(crate) fn resumed(journal: &Journal, alive: Option<Timestamp>, now: Timestamp) -> Self {
         let SavedProblems { tracked, counts } = SavedProblems::read(journal);
-        let tracked = tracked.into_iter().map(|tracked| ((&tracked.problem).into(), tracked));
-        let mut list = ProblemList { tracked: tracked.collect(), counts, ..Self::default() };
+        let tracked =
+            tracked.into_iter().map(|tracked| ((&tracked.problem).into(), tracked)).collect();
+        let mut list = ProblemList { tracked, counts, ..Self::default() };
         list.saved = list.revisions();
+
         let is_quick_restart = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
         list.tracked.retain(|_, tracked| is_quick_restart || tracked.is_open());
+
         // A problem that was overdue and not raised had been explained by a warning. The first
         // turns may not find that warning yet, so it counts as explained now.
         for tracked in list.tracked.values_mut() {
@@ -246,6 +249,7 @@ impl ProblemList {
         for tracked in self.tracked.values_mut() {
             tracked.is_found = false;
         }
+
         // Of two alerts with the same key, the later one sets the delay.
         for mut alert in alerts::states(status).into_iter().chain(findings) {
             if self.skipped_backups.contains(&alert.key) {
@@ -253,6 +257,7 @@ impl ProblemList {
             }
             self.track(alert, status);
         }
+
         self.end_those_not_found(status, stopped);
         self.forget_ended(status);
         self.withhold_all_clears_of_backups(status.at);
@@ -265,16 +270,19 @@ impl ProblemList {
         let mut solved = Vec::new();
         for TrackedProblem { problem, is_found, ended, .. } in self.tracked.values_mut() {
             if let Some(policy) = policy {
-                let mut accepted = policy.accepted.iter();
-                problem.accepted = accepted
+                problem.accepted = policy
+                    .accepted
+                    .iter()
                     .any(|acceptance| acceptance.covers(problem.code.as_str(), problem.subjects()));
             }
+
             // A fault lasts while its host is woken or powered off again. Otherwise a monitor would
             // report a recovery at every new attempt.
             let is_retried =
                 host_of(problem, status).is_some_and(|host| host.state.is_in_transition());
             problem.fault =
                 if *is_found { is_fault(problem, status) } else { problem.fault && is_retried };
+
             match ended {
                 None if problem.fault || problem.raised.is_some() => listed.push(problem.clone()),
                 Some(Ended { how: Ending::Solved, .. }) if problem.raised.is_some() => {
@@ -283,6 +291,7 @@ impl ProblemList {
                 None | Some(_) => {}
             }
         }
+
         status.problems = by_severity(listed);
         status.solved = solved;
     }
@@ -303,6 +312,7 @@ impl ProblemList {
         if !self.admits(&alert) {
             return;
         }
+
         let known = self.tracked.get(&alert.key).filter(|known| known.is_continued_by(&alert));
         let Alert { key, kind, severity, sentence, remedy, after, cause, .. } = alert;
         let mut problem = Problem {
@@ -319,11 +329,13 @@ impl ProblemList {
             fault: false,
             accepted: known.is_some_and(|known| known.problem.accepted),
         };
+
         let mut reported_causes =
             known.map(|known| known.reported_causes.clone()).unwrap_or_default();
         if reported_causes.has_new_cause(&problem, status.at) {
             problem.raised = Some(status.at);
         }
+
         let lacks_sender = causes::lacks_sender(&problem, known, &self.unreachable);
         // A host cannot go off while it has a reason to be on. So after a pause, the grace in which
         // an explained symptom may disappear begins anew.
@@ -335,6 +347,7 @@ impl ProblemList {
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
         let rebooted = self.planned_reboots.explains_until(&problem).unwrap_or(Timestamp::MIN);
+
         let tracked = TrackedProblem {
             proof: proof::required(&problem, status),
             cause,
@@ -362,6 +375,7 @@ impl ProblemList {
             {
                 continue;
             }
+
             // The signal of a guest is reported only while it keeps a host on.
             let is_unread = proof::guest_with_unread_signal(&tracked.problem)
                 .is_some_and(|guest| self.unread_guests.contains(&guest));
@@ -378,6 +392,7 @@ impl ProblemList {
             } else {
                 tracked.proof
             };
+
             let ending =
                 proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
             tracked.ended = ending.map(|how| Ended { at: status.at, how });
@@ -433,6 +448,7 @@ impl ProblemList {
         candidates.sort();
         // Symptoms of a warning that is open already must not cause others to be raised early.
         candidates.retain(|(_, key)| !self.note_if_explained(key, now));
+
         let highest_due_severity = candidates
             .iter()
             .map(|(_, key)| &self.tracked[key])
@@ -440,6 +456,7 @@ impl ProblemList {
             .map(|tracked| tracked.problem.severity)
             .max();
         let Some(highest_due_severity) = highest_due_severity else { return };
+
         for (_, key) in candidates {
             // Its cause may have been raised earlier in this loop.
             if self.note_if_explained(&key, now) {
@@ -502,6 +519,7 @@ impl ProblemList {
         self.planned_reboots = policy
             .map(|policy| PlannedReboots::find(policy, here, seen, ledger, now))
             .unwrap_or_default();
+
         self.unreachable = seen
             .send_failures
             .keys()
@@ -511,6 +529,7 @@ impl ProblemList {
             })
             .cloned()
             .collect();
+
         self.unread_guests = self
             .tracked
             .values()
@@ -526,6 +545,7 @@ impl ProblemList {
         if revisions == self.saved {
             return;
         }
+
         let tracked = self.worth_saving().map(|(_, tracked)| tracked.clone()).collect();
         let saved = SavedProblems { tracked, counts: self.counts.completed() };
         let json = serde_json::to_string(&saved).expect("problems are always JSON");
@@ -548,6 +568,7 @@ impl<S: Backend> Service<S> {
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
         let ledger = self.store.ledger();
         let is_armed = status.mode == ModeCode::Act;
+
         let mut blocks = plan.reports.findings.clone();
         blocks.extend(self.task_faults.all());
         blocks.extend(drained_starts::find(ledger));
@@ -555,6 +576,7 @@ impl<S: Backend> Service<S> {
         if let Some(times) = ledger.repeated_crashes(status.at) {
             blocks.push(spot_planner::blocked!("service_crashing", times));
         }
+
         let mut findings: Vec<Alert> = blocks
             .iter()
             .filter(|block| is_armed || block.code != BlockCode::BackupLost)
@@ -564,6 +586,7 @@ impl<S: Backend> Service<S> {
             let outcomes = Outcomes { status, policy, plan, seen, ledger };
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
+
         self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
         self.problems.leased_for_backups.clone_from(&plan.reports.leased_for_backups);
         self.problems.update(status, findings, stopped, policy);

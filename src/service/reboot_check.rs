@@ -40,6 +40,7 @@ impl<S: Backend> Service<S> {
             }
             false
         });
+
         for (reboot, _) in &checks {
             let Some(mut seen) = self.last_observation.clone() else { break };
             // The gate accepts some answers only in the turn that asked for them. Judging the last
@@ -75,16 +76,19 @@ impl<S: Backend> Service<S> {
                 return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
             }
         };
+
         let now = self.backend.now();
         let facts = Facts::new(policy, seen, ledger, now.civil);
-        let mut leases = active(&facts, host).filter(|lease| lease.origin.is_requested());
-        if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
+        let lease_of_other = active(&facts, host)
+            .find(|lease| lease.origin.is_requested() && !holders.contains(&lease.by));
+        if let Some(lease) = lease_of_other {
             let refusal = CommandReply::refused(
                 format!("{} is using {host}, so it must not reboot now", lease.by),
                 "wait until that request has ended",
             );
             return (refusal, BTreeSet::new());
         }
+
         let (work, work_questions) = work_against_reboot(policy, seen, ledger, now, host);
         if let Some(work) = work {
             let refusal = match work.blocked() {
@@ -96,11 +100,13 @@ impl<S: Backend> Service<S> {
             };
             return (refusal, work_questions);
         }
+
         let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
-        let under_way = Vec::from_iter(ledger.operations.values());
+        let under_way: Vec<_> = ledger.operations.values().collect();
         let objection = spot_gate::against_reboot(host, &under_way, seen, &bounds);
         CheckInput { under_way: &under_way, seen, bounds: &bounds }
             .log_reboot(host, objection.as_ref().map(|(refusal, _)| refusal));
+
         match objection {
             Some((refusal, questions)) => {
                 // A refusal without a remedy tells the caller that answers are only awaited.

@@ -53,6 +53,7 @@ impl<S: Backend> Service<S> {
     pub(super) async fn reload(&mut self, reload: Reload<S>) {
         let Reload { changes, settings, doors, price_signal, new_source, new_ways, backend } =
             reload;
+
         if new_ways {
             // A plug that is off must be switched on while the old settings still say how to reach
             // it.
@@ -62,6 +63,7 @@ impl<S: Backend> Service<S> {
         if let Some(in_force) = &self.policy {
             self.backend.name_nodes(&node_names(&in_force.policy));
         }
+
         // A power-off that was announced while it could not happen, as in a dry run, has warned
         // nobody. So every host gets a new notice.
         let is_newly_armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
@@ -69,6 +71,7 @@ impl<S: Backend> Service<S> {
             self.withdraw_announced_ends();
         }
         self.settings = settings;
+
         let former_doors = std::mem::take(&mut self.doors);
         self.set_doors(&doors);
         for (holder, door) in &mut self.doors {
@@ -76,10 +79,12 @@ impl<S: Backend> Service<S> {
             door.asked = former.and_then(|former| former.asked);
             door.first_caller = former.and_then(|former| former.first_caller);
         }
+
         self.set_price_signal(price_signal);
         if new_source {
             self.source_contacts = SourceContacts::default();
         }
+
         if let Err(fault) =
             self.store.record(self.backend.now(), &[Entry::ConfigReloaded { changes }])
         {

@@ -73,6 +73,7 @@ impl<S: Backend> Service<S> {
         // Timers that cannot be read are dropped. Hosts then only stay on longer.
         let saved: Timers =
             json.and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default();
+
         let now = self.backend.now().civil;
         if let Some(alive) = self.restart.previous_alive {
             let absence =
@@ -85,6 +86,7 @@ impl<S: Backend> Service<S> {
                     }
                 }
             }
+
             if now <= alive + QUICK_RESTART {
                 for (holder, door) in &mut self.doors {
                     door.asked = saved.doors.get(holder).copied().or(door.asked);
@@ -95,6 +97,7 @@ impl<S: Backend> Service<S> {
                 self.unsendable_since.clone_from(&saved.unsendable);
             }
         }
+
         self.restart.saved = Some(saved);
         Ok(())
     }
@@ -126,6 +129,7 @@ impl<S: Backend> Service<S> {
         };
         let ledger = self.store.ledger();
         let now = self.backend.now().civil;
+
         let ends = self.previous_turn.ends.iter().map(|(host, end)| {
             // Once an end has passed, each plan moves it to the present, which would cause a write
             // in every turn. So the time that was saved first is kept.
@@ -142,6 +146,7 @@ impl<S: Backend> Service<S> {
             None => saved.signals.clone(),
         };
         signals.extend(self.restart.unread_signals.clone());
+
         let timers = Timers {
             dry_run: self.settings.mode == Mode::DryRun,
             ends: ends.collect(),
@@ -152,6 +157,7 @@ impl<S: Backend> Service<S> {
             unsendable: self.unsendable_since.clone(),
             clock: self.time.record,
         };
+
         if timers != *saved {
             let json = serde_json::to_string(&timers).expect("timers are always JSON");
             self.store.save_timers(&json)?;
@@ -168,12 +174,14 @@ fn changing_signals(
     ledger: &Ledger,
     seen: &Observation,
 ) -> BTreeMap<String, SignalHistory> {
-    let changing = policy.conditions().filter_map(|condition| {
-        let history = SignalHistory::of(seen.signals.get(&condition.signal)?)?;
-        let counts = ledger.conditions.counting(condition).is_some();
-        (condition.holds(&history.last)? != counts).then(|| (condition.signal.clone(), history))
-    });
-    changing.collect()
+    policy
+        .conditions()
+        .filter_map(|condition| {
+            let history = SignalHistory::of(seen.signals.get(&condition.signal)?)?;
+            let counts = ledger.conditions.counting(condition).is_some();
+            (condition.holds(&history.last)? != counts).then(|| (condition.signal.clone(), history))
+        })
+        .collect()
 }
 
 /// The time in which no service ran.
@@ -200,20 +208,31 @@ impl Absence<'_> {
     /// Whether a window has closed during the absence. Its end needs no notice, because the owner
     /// knows it from the policy, unless the policy is newer or a lease has lasted longer.
     fn window_has_closed(&self, host: &HostName) -> bool {
-        let open = self.policy.opening(host, self.alive, &[]);
-        let window = open.or_else(|| self.policy.next_opening(host, self.alive, &[]));
+        let window = self
+            .policy
+            .opening(host, self.alive, &[])
+            .or_else(|| self.policy.next_opening(host, self.alive, &[]));
         let Some(closes) = window.and_then(|(_, window)| window.closes) else { return false };
-        let mut leases = self.ledger.host(host).leases.iter();
+
         self.ledger.policy_in_force_since() <= Some(self.alive)
             && closes <= self.now
-            && leases.all(|lease| lease.until.is_some_and(|until| until <= closes))
+            && self
+                .ledger
+                .host(host)
+                .leases
+                .iter()
+                .all(|lease| lease.until.is_some_and(|until| until <= closes))
     }
 
     /// Whether all guests of `host` had already been stopped for its power-off.
     fn guests_were_stopped(&self, host: &HostName) -> bool {
-        let mut running = self.ledger.guests.values().filter_map(|guest| guest.runs());
         self.ledger.stopped_for_power_off(host).is_some()
             && self.ledger.host(host).leases.is_empty()
-            && !running.any(|last| last.host == *host)
+            && !self
+                .ledger
+                .guests
+                .values()
+                .filter_map(|guest| guest.runs())
+                .any(|last| last.host == *host)
     }
 }

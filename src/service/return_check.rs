@@ -33,6 +33,7 @@ impl<S: Backend> Service<S> {
             checks.push(ReturnCheck { host, undrained, reply_to: submission.reply_to.take() });
             false
         });
+
         if let Some(seen) = &self.last_observation {
             self.questions.extend(checks.iter().flat_map(|check| confirmations(&check.host, seen)));
         }
@@ -65,10 +66,12 @@ impl<S: Backend> Service<S> {
             Some(policy) if is_on => policy,
             Some(_) | None => return Some(format!("{host} is not ready")),
         };
+
         let answer = seen.answer(&Question::Membership(host.clone()), std::time::Duration::ZERO);
         if answer.is_none() && !seen.is_machine(host) {
             return Some(format!("the API of {host} does not answer"));
         }
+
         let Some(undrained) = *undrained else {
             // Only the API was to be checked.
             return None;

@@ -14,7 +14,7 @@ use spot_backend::Backend;
 use spot_backend::revision::Reachability;
 use spot_model::Knock;
 use spot_planner::ledger::Entry;
-use spot_planner::status::{HostView, Status, escaped};
+use spot_planner::status::{Status, escaped};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, mpsc, watch};
 
@@ -42,15 +42,18 @@ impl<S: Backend> Service<S> {
         let mut inbox = Inbox::default();
         let mut ready = false;
         let signals = self.signals();
+
         loop {
             channels.drain(&mut inbox);
             let report = self.turn_until(&mut stop, std::mem::take(&mut inbox)).await;
+
             if !ready {
                 notify_systemd(NotifyState::Ready);
                 ready = true;
             }
             notify_systemd(NotifyState::Watchdog);
             notify_systemd(NotifyState::Status(&in_one_line(&report.published.status)));
+
             if self.halting.load(Ordering::Relaxed) {
                 break;
             }
@@ -67,6 +70,7 @@ impl<S: Backend> Service<S> {
                 () = self.backend.wait_until(report.revisit) => {}
             }
         }
+
         notify_systemd(NotifyState::Stopping);
         self.restore_all_plugs().await;
         self.stop();
@@ -151,15 +155,21 @@ async fn changed(source: &mut Option<watch::Receiver<Reachability>>) {
 fn in_one_line(status: &Status) -> String {
     /// A list of 32 hosts with long names would fill a paragraph.
     const HOSTS_AT_MOST: usize = 12;
+
     if let Some(trouble) = &status.trouble {
         return escaped(&trouble.sentence);
     }
-    let name_and_state = |host: &HostView| format!("{} {}", host.name, host.state);
-    let mut hosts: Vec<String> =
-        status.hosts.iter().take(HOSTS_AT_MOST).map(name_and_state).collect();
+
+    let mut hosts: Vec<String> = status
+        .hosts
+        .iter()
+        .take(HOSTS_AT_MOST)
+        .map(|host| format!("{} {}", host.name, host.state))
+        .collect();
     if status.hosts.len() > HOSTS_AT_MOST {
         hosts.push("…".into());
     }
+
     let quorate = match status.quorate {
         Some(true) => "",
         Some(false) => "not quorate; ",

@@ -57,6 +57,7 @@ impl Signals {
         let mut known = self.known();
         let Some(signal) = known.signals.get_mut(name) else { return false };
         let Some((value, _)) = signal.last.clone() else { return false };
+
         let first_read = signal.before.remove(UNKNOWN_VALUE);
         let mut before = history.before.clone();
         if let Some(first_read) = first_read
@@ -107,13 +108,16 @@ impl Signals {
         if self.0.paused.borrow().contains(name) {
             return;
         }
+
         let mut known = self.known();
         let reading = SignalReading { at: reading.at + known.clock_offset, ..reading };
         let Some(signal) = known.signals.get_mut(name) else { return };
+
         let last_value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
         let old_value = last_value(signal);
         let old_last_period = signal.list.last().copied();
         signal.take(reading);
+
         if signal.list.last() != old_last_period.as_ref() {
             self.0.notify.notify_one();
             return;
@@ -140,9 +144,11 @@ impl Signals {
         for name in rules.filter_map(|rule| rule.cheapest.as_ref()) {
             known.signals.entry(name.clone()).or_insert_with(unnamed);
         }
+
         for signal in known.signals.values_mut() {
             signal.advance(now);
         }
+
         let mut signals = known.signals.clone();
         for condition in policy.into_iter().flat_map(Policy::guest_conditions) {
             signals.entry(condition.signal.clone()).or_insert_with(unnamed);
@@ -191,6 +197,7 @@ mod tests {
             signals.note(&name, SignalReading { at, value: Ok(value.to_owned()) });
             signals.seen(None, at)[&name].last.clone().map(|(value, _)| value)
         };
+
         assert_eq!(after_reading("2").as_deref(), Some("2"));
         signals.pause([name.clone()].into());
         assert_eq!(after_reading("3"), None);

@@ -119,6 +119,7 @@ impl Backend for FakeCluster {
         seen.guests.extend(self.guests.iter().cloned());
         seen.quorate = Some(true);
         seen.seen_from = Some("host1".into());
+
         for (name, member) in self.members.borrow().iter() {
             let observed = ObservedHost {
                 reported: ReportedStatus::Unknown,
@@ -135,6 +136,7 @@ impl Backend for FakeCluster {
             }));
             seen.answers.insert(Question::Permissions, StampedAnswer { asked: seen.at, answer });
         }
+
         // An observation takes time, in which all other tasks get to run, whichever is polled
         // first.
         for _ in 0..2 {
@@ -192,23 +194,22 @@ impl Fixture {
         self.turn().await
     }
 
-    async fn ask(&mut self, ask: Command) -> (CommandReply, TurnReport) {
-        self.ask_as(ask, false).await
+    async fn ask(&mut self, command: Command) -> (CommandReply, TurnReport) {
+        self.ask_as(command, false).await
     }
 
-    async fn ask_as(&mut self, ask: Command, confirmed: bool) -> (CommandReply, TurnReport) {
-        self.ask_by("anna", ask, confirmed).await
+    async fn ask_as(&mut self, command: Command, confirmed: bool) -> (CommandReply, TurnReport) {
+        self.ask_by("anna", command, confirmed).await
     }
 
     async fn ask_by(
         &mut self,
         by: &str,
-        ask: Command,
+        command: Command,
         confirmed: bool,
     ) -> (CommandReply, TurnReport) {
         let (reply_to, mut reply) = oneshot::channel();
-        let submission =
-            Submission { command: ask, by: by.into(), confirmed, reply_to: Some(reply_to) };
+        let submission = Submission { command, by: by.into(), confirmed, reply_to: Some(reply_to) };
         let report =
             self.service.turn(Inbox { commands: vec![submission], ..Inbox::default() }).await;
         (reply.try_recv().unwrap(), report)
@@ -279,14 +280,16 @@ fn reply_text(reply: CommandReply) -> String {
 #[tokio::test]
 async fn a_preview_shows_the_plan_and_changes_nothing() {
     let mut home = Fixture::started(Mode::DryRun).await;
-    let (asked, report) = home.ask(Command::Preview { of: Box::new(up("host3")) }).await;
-    let shown = reply_text(asked);
+    let (reply, report) = home.ask(Command::Preview { of: Box::new(up("host3")) }).await;
+    let shown = reply_text(reply);
     assert!(shown.starts_with("shown: host3 will be on"), "{shown}");
     assert!(shown.ends_with("→ wake host3"), "{shown}");
     assert_eq!(report.requests_sent, 0);
     assert!(home.holders().is_empty());
+
     let deeper = Command::Preview { of: Box::new(Command::Preview { of: Box::new(up("host3")) }) };
     assert!(reply_text(home.ask(deeper).await.0).starts_with("shown: "));
+
     let unknown = Command::Preview { of: Box::new(up("host9")) };
     assert!(
         reply_text(home.ask(unknown).await.0).starts_with("refused: no policy names a host host9")
@@ -296,13 +299,14 @@ async fn a_preview_shows_the_plan_and_changes_nothing() {
 #[tokio::test]
 async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let mut home = Fixture::started(Mode::Act).await;
-    let (asked, report) = home.ask(up("host3")).await;
+    let (reply, report) = home.ask(up("host3")).await;
     assert!(
-        reply_text(asked).starts_with("taken: host3 will be on for 4 h, until 2026-11-23T10:00")
+        reply_text(reply).starts_with("taken: host3 will be on for 4 h, until 2026-11-23T10:00")
     );
     assert_eq!(report.requests_sent, 1);
     let asked = home.service.backend.asked.borrow().clone();
     assert!(matches!(&asked[..], [Request::Wake { host, .. }] if host.as_str() == "host3"));
+
     let shown = report.status().hosts.iter().find(|shown| shown.name.as_str() == "host3").unwrap();
     assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::On)));
     assert_eq!(shown.wake.as_ref().unwrap().wake_rounds, 1);
@@ -316,6 +320,7 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
     let (_, report) = home.ask(up("host3")).await;
     let command = &report.status().commands.as_ref().unwrap()[0];
     assert_eq!(command.sentence, "waking host3; spot waits for it until 2026-11-23T06:06:00Z");
+
     home.service.backend.members.borrow_mut().insert("host3", true);
     for (seconds, watched) in [(60, true), (2, true), (1_000, false)] {
         home.service.backend.pass(seconds);
@@ -336,6 +341,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
             home.host3().pauses.first().map(|pause| (String::from(pause.by.clone()), pause.until)),
         )
     };
+
     for paused in [false, true] {
         let mut home = Fixture::started(Mode::Act).await;
         if paused {
@@ -345,18 +351,21 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         home.service.backend.members.borrow_mut().insert("host3", true);
         home.later(60).await;
         let before = kept(&home);
+
         for _ in 0..2 {
             home.later(10).await;
             let (_, report) = home.ask_as(down("host3"), true).await;
             assert!(report.status().commands.iter().flatten().any(|command| command.undoable));
         }
         assert!(home.holders().is_empty());
+
         home.later(10).await;
-        let (asked, report) = home.ask(undo()).await;
+        let (reply, report) = home.ask(undo()).await;
         let lease = "bert's request for host3 until 2026-11-23T08:00:00Z (rendering)";
-        assert!(reply_text(asked).contains(lease));
+        assert!(reply_text(reply).contains(lease));
         assert_eq!(kept(&home), before);
         assert!(!report.status().commands.iter().flatten().any(|command| command.undoable));
+
         assert!(reply_text(home.ask(undo()).await.0).starts_with("refused"));
         assert_eq!(kept(&home), before, "what others began is not taken back");
     }
@@ -370,6 +379,7 @@ async fn a_renamed_host_stays_frozen() {
     let mut seen = home.service.backend.observe(&[]).await;
     let observed = seen.hosts.remove(&HostName::from("host3")).unwrap();
     seen.hosts.insert("desk".into(), observed);
+
     let settings = settings(Mode::Act);
     let now = start().civil;
     let bounds = bounds::bounds(&policy(&renamed), &seen, home.ledger(), &settings, now);
@@ -394,7 +404,9 @@ async fn the_intent_is_on_disk_before_the_request_and_the_answer_after() {
     let backend = FakeCluster { journal: Some(path), ..FakeCluster::new() };
     let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
+
     home.ask(up("host3")).await;
+
     let before = home.service.backend.written_before.borrow().clone();
     assert_eq!(before, ["send a wake-up packet to host3"]);
     let history = home.service.store.journal().history(&HistoryFilter::default()).unwrap();
@@ -410,9 +422,11 @@ async fn every_intent_of_a_turn_is_on_disk_before_its_first_request() {
     let backend = FakeCluster { journal: Some(path), ..FakeCluster::new() };
     let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
+
     assert_eq!(home.ask(up_all(&["host2", "host3"], None, None)).await.1.requests_sent, 2);
     let first = home.service.backend.written_before.borrow()[0].clone();
     assert_eq!(first, "send a wake-up packet to host3", "the last intent");
+
     let history = home.service.store.journal().history(&HistoryFilter::default()).unwrap();
     let answered = |entry: &Entry| {
         matches!(entry, Entry::Progress { event: OperationEvent::Answered { .. }, .. })
@@ -480,11 +494,13 @@ async fn the_status_has_all_documented_fields() {
             assert!(value.get(field).is_some(), "{field} is missing in {value}");
         }
     };
+
     fields(&status, &["version", "cluster", "at", "mode", "policy", "quorate", "votes"]);
     fields(&status, &["hosts", "undertakings", "holds"]);
     fields(&status["policy"], &["commit", "age"]);
     fields(&status["votes"], &["expected", "present", "needed", "spare", "source"]);
     assert!(status["votes"]["spare"].is_null() && status["votes"]["source"].is_null());
+
     let host = &status["hosts"][2];
     fields(host, &["name", "node", "tier", "state", "desired", "since", "reasons", "holds"]);
     fields(host, &["lease", "leases", "guests"]);
@@ -492,6 +508,7 @@ async fn the_status_has_all_documented_fields() {
     assert_eq!(host["lease"]["wants"], "awake");
     assert_eq!(status["undertakings"][0]["purpose"], "wake host3");
     fields(&status["undertakings"][0], &["id", "requests", "since"]);
+
     let why = serde_json::to_value(report.status().why(&"host3".into()).unwrap()).unwrap();
     assert_eq!(why["host"]["name"], "host3");
     assert_eq!(why["undertakings"][0]["host"], "host3");
@@ -503,8 +520,9 @@ async fn without_a_writable_journal_no_request_is_sent() {
     let mut home = Fixture::started(Mode::Act).await;
     home.happened(&[lease(&"host3".into(), "anna")]);
     home.service.store.journal().writable(false);
-    let (asked, report) = home.ask(Command::Freeze { host: "host2".into() }).await;
-    assert!(reply_text(asked).starts_with("refused: spot's journal cannot be written"));
+
+    let (reply, report) = home.ask(Command::Freeze { host: "host2".into() }).await;
+    assert!(reply_text(reply).starts_with("refused: spot's journal cannot be written"));
     assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
     assert!(trouble.sentence.ends_with("spot sends no commands to any host"), "{trouble:?}");
@@ -538,7 +556,8 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
         for_seconds: None,
         leave_others,
     };
-    for ask in [
+
+    for command in [
         up("host9"),
         up("host1"),
         up("host2"),
@@ -554,12 +573,12 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
         Command::Freeze { host: "host9".into() },
         Command::TestWake { host: "host1".into() },
     ] {
-        let (asked, report) = home.ask(ask.clone()).await;
-        assert!(report.entries.is_empty(), "{ask:?}");
-        let CommandReply::Refused { sentence, remedy } = asked else {
-            panic!("{ask:?}: {asked:?}")
+        let (reply, report) = home.ask(command.clone()).await;
+        assert!(report.entries.is_empty(), "{command:?}");
+        let CommandReply::Refused { sentence, remedy } = reply else {
+            panic!("{command:?}: {reply:?}")
         };
-        assert!(!sentence.is_empty() && !remedy.is_empty(), "{ask:?}");
+        assert!(!sentence.is_empty() && !remedy.is_empty(), "{command:?}");
         assert!(!format!("{sentence}{remedy}").contains('{'), "{sentence}; {remedy}");
     }
 }
@@ -572,9 +591,10 @@ async fn a_token_that_only_reads_refuses_a_drain_at_once() {
     let answer = Ok(spot_model::Answer::Permissions(ours));
     let read = spot_model::StampedAnswer { asked: start(), answer };
     home.service.last_observation.as_mut().unwrap().answers.insert(Question::Permissions, read);
-    let (asked, _) = home.ask(drain("host1")).await;
+
+    let (reply, _) = home.ask(drain("host1")).await;
     assert!(
-        matches!(&asked, CommandReply::Refused { remedy, .. } if remedy == "spot rights host1")
+        matches!(&reply, CommandReply::Refused { remedy, .. } if remedy == "spot rights host1")
     );
     assert_eq!(home.ledger().drained().count(), 0);
 }
@@ -583,7 +603,7 @@ async fn a_token_that_only_reads_refuses_a_drain_at_once() {
 #[tokio::test]
 async fn leases_of_others_end_only_after_confirmation() {
     let release = || Command::Release { host: "host3".into() };
-    let polite = |ask: Command| ask.leaving_others().unwrap();
+    let polite = |command: Command| command.leaving_others().unwrap();
     let table = [
         ("down", down("host3"), false, None),
         ("down with a yes", down("host3"), true, Some(vec![])),
@@ -598,20 +618,22 @@ async fn leases_of_others_end_only_after_confirmation() {
             Some(vec!["anna", "bert"]),
         ),
     ];
-    for (what, ask, yes, left) in table {
+
+    for (what, command, yes, left) in table {
         let mut home = Fixture::started(Mode::Act).await;
         home.ask(up("host3")).await;
         home.ask_by("bert", up("host3"), false).await;
-        let (asked, _) = home.ask_as(ask, yes).await;
+
+        let (reply, _) = home.ask_as(command, yes).await;
         match left {
             None => {
                 assert!(
-                    matches!(&asked, CommandReply::Confirm { sentence } if sentence.contains("bert"))
+                    matches!(&reply, CommandReply::Confirm { sentence } if sentence.contains("bert"))
                 );
                 assert_eq!(home.holders(), ["anna", "bert"], "{what}");
             }
             Some(left) => {
-                assert!(matches!(asked, CommandReply::Accepted { .. }), "{what}: {asked:?}");
+                assert!(matches!(reply, CommandReply::Accepted { .. }), "{what}: {reply:?}");
                 assert_eq!(home.holders(), left, "{what}");
             }
         }
@@ -625,6 +647,7 @@ async fn up_overrides_down_until_release() {
     home.ask(up("host3")).await;
     assert!(!home.host3().pauses.is_empty());
     assert_eq!(home.holders(), ["anna"]);
+
     home.ask(Command::Release { host: "host3".into() }).await;
     assert!(home.host3().pauses.is_empty() && home.holders().is_empty());
 }
@@ -646,6 +669,7 @@ async fn undrain_precedes_release_and_leases_survive_a_drain() {
 async fn packets_are_sent_on_schedule_until_the_wake_ends() {
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
+
     let mut sent = vec![0];
     let mut second = 0;
     while home.host3().failure(AttemptKind::Wake).is_none() {
@@ -656,6 +680,7 @@ async fn packets_are_sent_on_schedule_until_the_wake_ends() {
             sent.push(second);
         }
     }
+
     assert_eq!(sent[..8], [0, 1, 5, 15, 30, 60, 90, 120]);
     assert_eq!((sent.last(), second), (Some(&330), 360));
 }
@@ -718,6 +743,7 @@ async fn no_lease_expires_while_the_clock_is_wrong() {
     assert!(home.ledger().clock_stepped.is_some());
     home.later(5 * 3600).await;
     assert_eq!(home.holders(), ["anna"]);
+
     home.service.backend.ahead.set(0);
     home.later(30).await;
     assert!(home.ledger().clock_stepped.is_none() && home.holders().is_empty());
@@ -726,11 +752,12 @@ async fn no_lease_expires_while_the_clock_is_wrong() {
 #[tokio::test]
 async fn in_a_dry_run_a_command_needs_confirmation() {
     let mut home = Fixture::started(Mode::DryRun).await;
-    let (asked, report) = home.ask(up("host3")).await;
-    assert!(reply_text(asked).starts_with("confirm: "));
+    let (reply, report) = home.ask(up("host3")).await;
+    assert!(reply_text(reply).starts_with("confirm: "));
     assert_eq!(report.requests_sent, 0);
-    let (asked, report) = home.ask_as(up("host3"), true).await;
-    assert!(reply_text(asked).starts_with("taken"));
+
+    let (reply, report) = home.ask_as(up("host3"), true).await;
+    assert!(reply_text(reply).starts_with("taken"));
     assert_eq!(report.requests_sent, 1);
 }
 
@@ -758,9 +785,11 @@ async fn an_invalid_policy_never_replaces_a_valid_one() {
     let shown = &report.status().policy;
     assert_eq!(shown.commit.as_deref(), Some("abc"));
     assert_eq!(shown.refused.as_deref(), Some("home.yaml:3:7: no such tier"));
+
     // The same news again changes nothing.
     let inbox = Inbox { policy: Some(refused()), ..Inbox::default() };
     assert!(home.service.turn(inbox).await.entries.is_empty());
+
     let report = home.policy(POLICY, "def").await;
     assert_eq!(report.status().policy.refused, None);
     assert_eq!(home.ledger().policy.as_deref(), Some("def"));
@@ -778,6 +807,7 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
     };
     let text = format!("{POLICY}\nquorum: {{ spare: 1 }}\n");
     let news = PolicyUpdate::Valid { policy: Box::new(policy(&text)), commit };
+
     let report = home.service.turn(Inbox { policy: Some(news), ..Inbox::default() }).await;
     let journaled = report.entries[0].entry.to_string();
     assert_eq!(
@@ -785,6 +815,7 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
         "policy 0123456789ab is in force (\"one to spare\" by Ada), of a branch whose history was \
          rewritten; it changes: spare votes 0 → 1"
     );
+
     let shown = &report.status().policy;
     assert_eq!(
         (shown.author.as_deref(), shown.subject.as_deref()),
@@ -799,6 +830,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     let mut home = Fixture::started(Mode::Act).await;
     let refused = || PolicyUpdate::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     home.service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
+
     let (backend, store) = home.service.into_parts();
     let store = store.reopened().unwrap();
     let mut service = Service::new(backend, store, settings(Mode::Act));
@@ -808,13 +840,16 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     let shown = &report.status().policy;
     assert_eq!(shown.commit.as_deref(), Some("abc"), "the last good one is in force again");
     assert_eq!(shown.refused.as_deref(), Some("home.yaml:3:7: no such tier"));
+
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     assert!(report.entries.iter().all(|stored| stored.kind != "policy_refused"), "told before");
+
     // Restoring the valid policy is news, because the invalid one is gone.
     let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     let report = service.turn(Inbox { policy: Some(valid), ..Inbox::default() }).await;
     assert_eq!(report.entries[0].kind, "policy_taken");
     assert_eq!(report.status().policy.refused, None);
+
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     assert_eq!(report.entries[0].kind, "policy_refused", "and the same error again is, too");
 }
@@ -833,8 +868,10 @@ async fn the_refusal_of_a_former_source_is_not_shown() {
         new_ways: false,
         backend: Box::new(|_: &mut FakeCluster| {}),
     };
+
     home.service.reload(reload).await;
     assert_eq!(home.service.turn(Inbox::default()).await.status().policy.refused, None);
+
     // After a restart, no policy is remembered for the new source.
     let (backend, store) = home.service.into_parts();
     let mut service = Service::new(backend, store.reopened().unwrap(), settings(Mode::Act));
@@ -850,6 +887,7 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
     assert!(home.later(30).await.is_empty());
     let at = home.service.published().borrow().status.policy.reached;
     assert!(at.is_some());
+
     let trouble = || Some("branch main of /x cannot be followed: gone".to_owned());
     for failures in 1..=5 {
         reach.send_replace(Reachability { successes: 1, failures, trouble: trouble() });
@@ -864,6 +902,7 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
         let shown = home.service.published().borrow().status.policy.clone();
         assert_eq!((shown.reached, shown.unreached), (at, trouble()));
     }
+
     reach.send_replace(Reachability { successes: 2, ..Reachability::default() });
     assert_eq!(home.later(120).await, ["the policies can be fetched again"]);
     assert!(home.later(120).await.is_empty());
@@ -909,12 +948,15 @@ async fn a_test_wake_ends_after_success_or_timeout() {
     let prove = || Command::TestWake { host: "host3".into() };
     assert!(matches!(home.ask(prove()).await.0, CommandReply::Accepted { .. }));
     assert_eq!(home.ledger().test_wakes.len(), 1);
+
     home.happened(&[Entry::WakeProven { host: "host3".into(), print: "x".into() }]);
     home.turn().await;
     assert_eq!(home.ledger().test_wakes.len(), 1, "it goes on until the host is ready");
+
     home.happened(&[Entry::HostReady { host: "host3".into(), boot_seconds: None }]);
     home.turn().await;
     assert_eq!(home.ledger().test_wakes.len(), 0);
+
     // The host never comes up: the wake fails, and the test wake with it.
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(prove()).await;
@@ -953,6 +995,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     };
     let rest = Entry::pause(&host, "anna", None, None);
     let awake = lease(&host, "anna");
+
     let cases: Vec<(&str, Timestamp, Vec<&Entry>, bool)> = vec![
         ("nothing is known", quiet, vec![], false),
         ("it is known to wake", quiet, vec![&proven], true),
@@ -968,11 +1011,12 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
         ("its test wake", open, vec![&proving], true),
         ("frozen in its test wake", open, vec![&proving, &frozen], false),
     ];
+
     for (name, at, entries, may) in cases {
         let mut ledger = spot_planner::ledger::Ledger::default();
-        entries
-            .into_iter()
-            .for_each(|entry| drop(spot_planner::detect::apply(&mut ledger, at, entry).unwrap()));
+        for entry in entries {
+            spot_planner::detect::apply(&mut ledger, at, entry).unwrap();
+        }
         let seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
         let mut bounds = bounds::bounds(&policy, &seen, &ledger, &settings(Mode::Act), at);
         assert_eq!(bounds.may_power_off.contains(&host), may, "{name}");
@@ -984,27 +1028,27 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
 async fn the_service_answers_commands_and_stops_on_request() {
     let store = Journal::in_memory("home", "host1").unwrap();
     let service = Service::new(FakeCluster::new(), store, settings(Mode::Act));
-    let (asks, inbox) = mpsc::channel(4);
+    let (commands, inbox) = mpsc::channel(4);
     let (policies, news) = mpsc::channel(1);
     let (stop, stopped) = oneshot::channel::<()>();
     let mut publications = service.published();
-    let doors = InboxReceivers::new(inbox, news);
+    let receivers = InboxReceivers::new(inbox, news);
     let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     policies.send(valid).await.unwrap();
-    let life = service.run(doors, async move {
+
+    let running = service.run(receivers, async move {
         let _ = stopped.await;
     });
-    let visitor = async move {
+    let client = async move {
         publications.changed().await.unwrap();
-        let (answer, reply) = oneshot::channel();
-        let ask = Command::Freeze { host: "host3".into() };
-        let asking = Submission {
-            command: ask,
+        let (reply_to, reply) = oneshot::channel();
+        let submission = Submission {
+            command: Command::Freeze { host: "host3".into() },
             by: "anna".into(),
             confirmed: false,
-            reply_to: Some(answer),
+            reply_to: Some(reply_to),
         };
-        asks.send(asking).await.unwrap();
+        commands.send(submission).await.unwrap();
         assert!(matches!(reply.await.unwrap(), CommandReply::Accepted { .. }));
         let frozen = |published: &Published| {
             published
@@ -1016,7 +1060,8 @@ async fn the_service_answers_commands_and_stops_on_request() {
         assert!(frozen(&publications.borrow()), "after the reply the status shows the effect");
         stop.send(()).unwrap();
     };
-    let ((_, store), ()) = tokio::join!(life, visitor);
+    let ((_, store), ()) = tokio::join!(running, client);
+
     let history = store.journal().history(&HistoryFilter::default()).unwrap();
     let journaled: Vec<&str> = history.iter().map(|stored| stored.kind.as_str()).collect();
     assert_eq!(journaled.first(), Some(&"started"));
@@ -1029,11 +1074,13 @@ async fn a_wake_continues_after_a_restart() {
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     home.service.backend.pass(3);
+
     let (backend, store) = home.service.into_parts();
     let store = store.reopened().unwrap();
     assert_eq!(store.authority().term(), 2);
     let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
+
     let operations: Vec<_> = home.ledger().operations.values().collect();
     assert_eq!(operations.len(), 1, "no second undertaking for one purpose");
     assert_eq!(operations[0].wake_rounds, 2);
@@ -1058,6 +1105,7 @@ async fn a_command_without_a_preview_sees_a_right_that_was_just_granted() {
     let drain = || Command::Drain { host: "host3".into(), leave_others: false };
     let (reply, _) = home.ask_as(drain(), true).await;
     assert!(matches!(reply, CommandReply::Refused { .. }), "{reply:?}");
+
     home.service.backend.privilege.set(Some("Sys.PowerMgmt"));
     let (reply, _) = home.ask_as(drain(), true).await;
     assert!(matches!(reply, CommandReply::Accepted { .. }), "{reply:?}");
@@ -1071,6 +1119,7 @@ async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
     home.service.questions.clear();
     let interval = |home: &Fixture| home.service.pace(&Default::default(), &seen, false);
     assert_eq!(interval(&home), pace::BUSY_INTERVAL);
+
     home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3, no_sender: false }]);
     assert_eq!(interval(&home), pace::WAITING_INTERVAL);
 }
@@ -1092,12 +1141,15 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
         (*origin, *guest) = (spot_planner::ledger::LeaseOrigin::Start, Some(Vmid(vmid)));
         home.happened(&[started]);
     }
+
     let question = reply_text(home.ask(Command::TestWake { host: "host3".into() }).await.0);
     assert!(question.contains("manual starts of guest 201 and guest 202"), "{question}");
+
     home.ask_as(down("host3"), true).await;
     home.service.backend.guests[0] = guest(201, Stopped);
     home.later(60).await;
     home.ask(Command::Undo { host: "host3".into() }).await;
-    let guests = Vec::from_iter(home.host3().leases.iter().filter_map(|lease| lease.guest));
+
+    let guests: Vec<_> = home.host3().leases.iter().filter_map(|lease| lease.guest).collect();
     assert_eq!(guests, [Vmid(202)]);
 }

@@ -78,6 +78,7 @@ impl Timekeeping {
         if now != system {
             backend.estimate(Duration::ZERO, now);
         }
+
         let continues_estimate = record == saved || now != system;
         let doubted_since = if continues_estimate { store.ledger().clock_stepped } else { None };
         Timekeeping {
@@ -123,6 +124,7 @@ impl Timekeeping {
         if self.record.was_synchronised && seen.clock != ClockState::Vouched {
             seen.clock = ClockState::Synchronised;
         }
+
         let has_gone_back = system.now().civil + CLOCK_TOLERANCE < self.trusted_until.civil;
         let is_usable = is_plausible(seen, here) && (seen.clock_is_trusted() || !has_gone_back);
         if !is_usable {
@@ -179,6 +181,7 @@ impl<S: Backend> Service<S> {
         let is_estimated = !is_usable || self.backend.is_estimating();
         let correction = (is_estimated && by.unsigned_abs() >= SMALLEST_STEP)
             .then_some(ClockCorrection { since, by });
+
         let doubted_since = self.store.ledger().clock_stepped;
         let mut entries = Vec::new();
         if !is_usable && doubted_since.is_none() {
@@ -203,12 +206,14 @@ impl<S: Backend> Service<S> {
                 self.withdraw_announced_ends();
             }
         }
+
         if seen.clock_is_trusted() {
             self.time.trusted_until = now;
             self.time.was_right = true;
         }
         self.time.last_check = now;
         self.time.record.offset_seconds = civil.duration_since(system.civil).as_secs();
+
         self.signals.set_clock_offset(self.backend.offset());
         self.update_shared_offset();
         if let Some(correction) = correction {
@@ -227,6 +232,7 @@ impl<S: Backend> Service<S> {
             self.previous_turn.pool.watches.clear();
             self.withdraw_announced_ends();
         }
+
         // On a machine without a hardware clock, only the corrected time shows that it was off in a
         // power cut.
         let outage = self.own_outage();
@@ -286,6 +292,7 @@ mod tests {
             (Synchronised, &[("host2", -3600), ("host3", -3600)], false),
             (Synchronised, &[("host2", 0), ("host3", 5), ("host4", -3600)], true),
         ];
+
         let here = Here::Host("host1".into());
         for (clock, clocks, sound) in table {
             let at = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };

@@ -57,10 +57,12 @@ impl<S: Backend> Service<S> {
         if questions.is_empty() {
             return self.single_turn(inbox).await;
         }
+
         self.questions.extend(questions);
         let commands = std::mem::take(&mut inbox.commands);
         let first = self.single_turn(inbox).await;
         let mut report = self.single_turn(Inbox { commands, ..Inbox::default() }).await;
+
         report.entries.splice(..0, first.entries);
         report.requests_sent += first.requests_sent;
         report
@@ -119,9 +121,11 @@ impl<S: Backend> Service<S> {
         spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
         self.interruptions.mark(seen, self.store.ledger());
         seen.doors = self.observed_doors(seen);
+
         self.pause_signals_of_stopped_guests(seen);
         self.resume_signals(seen.at.civil);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
+
         if let Some(policy) = self.policy() {
             self.activity = activity::observe(policy, self.store.ledger(), seen, &self.activity);
         }
@@ -168,18 +172,22 @@ impl<S: Backend> Service<S> {
         if self.time.is_repeating_time(now.civil) {
             return Ok(self.display_only(seen));
         }
+
         let changed = self.journal_changes(seen, now)?;
         let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
             return Ok(self.wait_for_a_policy(seen));
         };
         let hook_ended = self.follow_hooks(&policy, seen, now)?;
+
         let mut plan = self.plan(&policy, seen, now)?;
         let ruling = self.run_gate(&policy, &plan, seen, now);
         self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
         self.save_timers(Some(seen))?;
+
         let gate_waits = ruling.refusals.iter().any(|refusal| refusal.waiting);
         let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
         plan.refresh_states(seen, self.store.ledger(), now.civil);
+
         let has_new_questions = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, gate_waits);
         self.questions.extend(self.time.questions(seen));
@@ -194,6 +202,7 @@ impl<S: Backend> Service<S> {
     fn journal_changes(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
         self.store.heartbeat(now.civil)?;
         self.store.record(now, &self.plugs.restored())?;
+
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
         let mut news = detect::changes(
             policy,
@@ -207,6 +216,7 @@ impl<S: Backend> Service<S> {
             let ledger = self.store.ledger();
             news.extend(hooks::due_after_boot(policy, ledger, &news, self.settings.mode));
         }
+
         self.store.record(seen.at, &news)?;
         self.apply_chosen_hours();
         Ok(!news.is_empty())
@@ -222,6 +232,7 @@ impl<S: Backend> Service<S> {
     ) -> Result<bool, JournalError> {
         let ended = hooks::ended(policy, self.store.ledger(), seen, now.civil);
         self.store.record(now, &ended)?;
+
         let started = hooks::next_after_on(self.store.ledger(), seen, now.civil);
         self.store.record(now, &started)?;
         Ok(!ended.is_empty())
@@ -241,6 +252,7 @@ impl<S: Backend> Service<S> {
     ) -> Result<Plan, JournalError> {
         let closed = self.open_doors(seen, now)?;
         let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
+
         plan.blocked.extend(closed.values().cloned());
         plan.blocked.extend(self.never_off_together(policy, now));
         if let Some(why) = self.listen_error.borrow().as_ref() {
@@ -248,6 +260,7 @@ impl<S: Backend> Service<S> {
         }
         plan.reports.closed_doors = closed;
         self.follow_door_addresses(policy, &mut plan, seen, now)?;
+
         self.signals.wait_for(std::mem::take(&mut plan.awaited));
         if *self.watched_macs.borrow() != plan.watched_macs {
             self.watched_macs.send_replace(plan.watched_macs.clone());
@@ -258,12 +271,16 @@ impl<S: Backend> Service<S> {
     /// Has the gate judge every planned request, together with everything in flight.
     fn run_gate(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
         let ledger = self.store.ledger();
-        let requests = plan.moves.iter().flat_map(|planned| {
-            planned.requests.iter().map(|request| (planned.purpose.clone(), request.clone()))
-        });
-        let requests: Vec<(Move, Request)> = requests.collect();
+        let requests: Vec<(Move, Request)> = plan
+            .moves
+            .iter()
+            .flat_map(|planned| {
+                planned.requests.iter().map(|request| (planned.purpose.clone(), request.clone()))
+            })
+            .collect();
         let under_way: Vec<_> = ledger.operations.values().collect();
         let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
+
         let ruling = spot_gate::check(&requests, &under_way, seen, &bounds);
         CheckInput { under_way: &under_way, seen, bounds: &bounds }.log_ruling(&requests, &ruling);
         ruling
@@ -279,6 +296,7 @@ impl<S: Backend> Service<S> {
         now: Moment,
     ) -> Result<(), JournalError> {
         self.previous_turn.clone_from(&plan.carried_over);
+
         let ledger = self.store.ledger();
         let declined = self.power_off_watch.abandon_stalled(plan, ruling, seen, ledger, now.civil);
         plan.add_refusals(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
@@ -286,6 +304,7 @@ impl<S: Backend> Service<S> {
         entries.extend(declined);
         let cleared = ruling.cleared.iter().map(Cleared::request);
         entries.extend(cleared.filter_map(|request| plan.cause_of_stop(request)));
+
         let hook_entries = hooks::follow_power_offs(policy, plan, ruling, seen, ledger);
         // Hooks and a new choice of voters take effect with the next plan.
         let has_new_voters =
@@ -294,6 +313,7 @@ impl<S: Backend> Service<S> {
             plan.revisit(now.civil);
         }
         entries.extend(hook_entries);
+
         let price = self.settings.price.as_ref();
         entries.extend(self.energy.count(policy, plan, seen, ledger, price, now));
         entries.extend(block_log::changes(
@@ -307,6 +327,7 @@ impl<S: Backend> Service<S> {
             let mode = self.settings.mode;
             entries.extend(self.on_causes.changes(policy, plan, ledger, mode, now.civil));
         }
+
         self.store.record(now, &entries)?;
         self.on_causes.journaled(&entries, now.civil);
         Ok(())
@@ -325,6 +346,7 @@ impl<S: Backend> Service<S> {
             .collect();
         let requests_sent = cleared.len();
         execute::send_cleared(cleared, &because, &mut self.store, &self.backend).await?;
+
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
         // interval between turns.
         if requests_sent > 0
@@ -343,6 +365,7 @@ impl<S: Backend> Service<S> {
         let (Some((_, hosts)), Some(device)) = (&ledger.votes, ledger.device) else {
             return Vec::new();
         };
+
         let votes = Votes { hosts: hosts.clone(), device: device.votes };
         let is_cached = self
             .never_off_together
@@ -354,8 +377,12 @@ impl<S: Backend> Service<S> {
             self.never_off_together =
                 Some(NeverOffTogether { policy: policy.clone(), votes, sentences });
         }
-        let sentences = self.never_off_together.iter().flat_map(|cached| &cached.sentences);
-        sentences.map(|sentence| blocked!("never_together", sentence)).collect()
+
+        self.never_off_together
+            .iter()
+            .flat_map(|cached| &cached.sentences)
+            .map(|sentence| blocked!("never_together", sentence))
+            .collect()
     }
 
     pub(super) fn policy(&self) -> Option<&Policy> {

@@ -83,12 +83,14 @@ impl<'s> Announcement<'s> {
         if !goes_off_when_reasons_end(host, status) {
             return None;
         }
+
         let end = host.reasons_end()?;
         let reason = host.reasons.iter().find(|reason| {
             reason.until == Some(end)
                 && is_end_announced(&reason.code, reason.since, end, status.at)
         })?;
         let announcement = Announcement { status, host, reason, end };
+
         // The limit of a use has a warning of its own.
         let reaches_use_limit =
             announcement.guests().any(|guest| use_limit_alert(guest, status).is_some());
@@ -142,10 +144,13 @@ impl<'s> Announcement<'s> {
 
     /// Whether the host is on for a guest, and that guest was shut down.
     fn has_user_finished(&self) -> bool {
-        let mut leases = self.host.leases.iter();
         let is_on_for_guest = self.reason.code == ReasonCode::GuestByHand
             || self.has_use_ceased()
-            || leases.any(|lease| lease.guest.is_some() && lease.until == Some(self.end));
+            || self
+                .host
+                .leases
+                .iter()
+                .any(|lease| lease.guest.is_some() && lease.until == Some(self.end));
         is_on_for_guest && self.guests().any(|guest| guest.left_off >= self.reason.since)
     }
 
@@ -160,6 +165,7 @@ impl<'s> Announcement<'s> {
         if guest.in_use.is_none() && (rule_has_in_use(guest) || self.is_at_usual_time()) {
             return false;
         }
+
         match self.reason.code {
             // The holder of the lease was told its end, so it matters only to a guest in use.
             ReasonCode::LeaseAwake => guest.in_use.is_some(),
@@ -183,14 +189,17 @@ impl<'s> Announcement<'s> {
         if let SleepVerdict::Inhibited(block) = sleep_verdict(self.host, self.status) {
             return Some(block.into());
         }
-        let mut blocks = self.status.holds.iter();
-        blocks.find(|block| block.code.blocks_all() || block.code.stops_all_power_offs()).cloned()
+        self.status
+            .holds
+            .iter()
+            .find(|block| block.code.blocks_all() || block.code.stops_all_power_offs())
+            .cloned()
     }
 
     fn prospect(&self) -> Prospect<'s> {
         let name = &self.host.name;
-        let mut forecasts = self.status.forecasts.iter();
-        let staying = forecasts.find(|forecast| forecast.host == *name && forecast.stays);
+        let staying =
+            self.status.forecasts.iter().find(|forecast| forecast.host == *name && forecast.stays);
         let delayed_by = self.forecast().and_then(|forecast| forecast.delayed_by.as_deref());
         let outlasts_delay = |block: &BlockView| {
             delayed_by.is_none() || block.end().is_none_or(|end| self.time() < end)
@@ -246,6 +255,7 @@ impl<'s> Announcement<'s> {
         let until = format!("{:.0}", self.end);
         let time = time_words(self.time(), self.is_certain());
         let to_keep_on = |sentence| Wording { sentence, remedy: self.how_to_keep_it_on() };
+
         match self.prospect() {
             Prospect::NoLongerNeeded => {
                 to_keep_on(format!("{name} is no longer needed and will be powered off at {time}"))
@@ -282,10 +292,12 @@ impl<'s> Announcement<'s> {
 
     fn how_to_keep_it_on(&self) -> String {
         let command = format!("to keep it on longer, run spot up {}", self.host.name);
-        let unprotected = self
+        let unprotected: Vec<_> = self
             .interrupted_guests()
-            .filter(|guest| !rule_has_in_use(guest) && !self.waits_for(guest));
-        let unprotected = Vec::from_iter(unprotected.map(|guest| format!("guest {}", guest.vmid)));
+            .filter(|guest| !rule_has_in_use(guest) && !self.waits_for(guest))
+            .map(|guest| format!("guest {}", guest.vmid))
+            .collect();
+
         if self.reason.code == ReasonCode::AtWork || unprotected.is_empty() {
             return command;
         }
@@ -312,6 +324,7 @@ fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
     if status.holds.iter().any(|block| block.code == BlockCode::ClockUnsure) {
         return false;
     }
+
     // A host that might not wake again goes off only if a person has asked for that.
     let wake_is_in_doubt = status.problems.iter().any(|problem| {
         matches!(problem.code, BlockCode::Unproven | BlockCode::NoSender)
@@ -351,6 +364,7 @@ pub(super) fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Aler
     if in_use.over_at.is_some_and(|over_at| over_at <= limit) {
         return None;
     }
+
     let GuestView { host, vmid, .. } = guest;
     let wording = Wording {
         sentence: format!(

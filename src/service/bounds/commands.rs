@@ -22,8 +22,8 @@ pub(super) fn commanded(
 ) -> Commanded {
     let mut commanded = Commanded::default();
     for (host, record) in &ledger.hosts {
-        let leases =
-            Vec::from_iter(record.leases.iter().filter(|lease| is_command(lease, mode, now)));
+        let leases: Vec<_> =
+            record.leases.iter().filter(|lease| is_command(lease, mode, now)).collect();
         if !leases.is_empty()
             || record.pauses.iter().any(Pause::is_command)
             || record.drained().is_some()
@@ -33,6 +33,7 @@ pub(super) fn commanded(
         }
         commanded.guests.extend(leases.iter().filter_map(|lease| lease.guest));
     }
+
     // A request for a guest includes the guests that it needs, and a wake of their hosts.
     let needed: Vec<Vmid> = commanded
         .guests
@@ -42,6 +43,7 @@ pub(super) fn commanded(
     let their_hosts = needed.iter().filter_map(|vmid| Some(&seen.guests.get(vmid)?.host));
     commanded.hosts.extend(their_hosts.filter(|host| !seen.is_member(host)).cloned());
     commanded.guests.extend(needed);
+
     // In a dry run only a command stops guests, and starting them again is part of that command.
     for (vmid, record) in &ledger.guests {
         if record.stopped().is_some_and(|(_, cause)| cause != StopCause::WithHost) {

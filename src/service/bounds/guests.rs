@@ -41,19 +41,32 @@ pub(super) fn guest_bounds(
             bounds.may_start.insert(vmid);
         }
     }
+
     bounds.may_stop.extend(with_off_condition(policy, seen, ledger, OffConditions::All));
     bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, dependencies, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
     bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
+
     // A VM that `spot` hibernated after a request does not return with its host, but is resumed
     // for its backups.
-    let hibernated = seen.guests.iter().filter(|(_, guest)| guest.is_hibernated());
-    let hibernated = hibernated.map(|(vmid, _)| *vmid);
-    bounds.may_start.extend(hibernated.filter(|vmid| ledger.guest(*vmid).is_off_after_request()));
-    let leases = ledger.hosts.values().flat_map(|record| &record.leases);
-    let at_doors = leases.filter(|lease| lease.origin == LeaseOrigin::Door);
-    bounds.may_start.extend(at_doors.filter_map(|lease| lease.guest));
+    let resumable = seen
+        .guests
+        .iter()
+        .filter(|(vmid, guest)| {
+            guest.is_hibernated() && ledger.guest(**vmid).is_off_after_request()
+        })
+        .map(|(vmid, _)| *vmid);
+    bounds.may_start.extend(resumable);
+
+    let behind_open_doors = ledger
+        .hosts
+        .values()
+        .flat_map(|record| &record.leases)
+        .filter(|lease| lease.origin == LeaseOrigin::Door)
+        .filter_map(|lease| lease.guest);
+    bounds.may_start.extend(behind_open_doors);
+
     bounds
         .may_start
         .extend(dependencies.all_needed().filter(|vmid| !was_stopped_by_others(*vmid, ledger)));
@@ -79,11 +92,14 @@ pub(super) fn stopped_by_command(
         host.is_some_and(|host| host.tier == Tier::Low)
             && seen.guest_facts(guest).is_some_and(|config| config.onboot)
     };
-    let commanded = ledger.guests.iter().filter(|(_, record)| {
-        record.started_on_request
-            && record.stop_request.as_ref().is_some_and(|stop| now < stop.expires())
-    });
-    commanded
+
+    ledger
+        .guests
+        .iter()
+        .filter(|(_, record)| {
+            record.started_on_request
+                && record.stop_request.as_ref().is_some_and(|stop| now < stop.expires())
+        })
         .map(|(vmid, _)| *vmid)
         .filter(|vmid| !is_needed(*vmid) && !always_runs(*vmid))
         .collect()
@@ -156,6 +172,7 @@ fn certain_rules<'a>(
     let by_name = policy.guest_rules().iter().any(|rule| rule.matches.name.is_some());
     let by_pool = policy.guest_rules().iter().any(|rule| rule.matches.pool.is_some());
     let pools_known = !by_pool || shows_pools(seen);
+
     let matcher = policy.matcher();
     let with_rule = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         let last_known_name = || ledger.guest(*vmid).name.as_deref();

@@ -14,13 +14,13 @@ pub(super) fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
     for served in &host.serves {
         match served {
             Serves::Storage { name, busy_when: BusyWhen::Guests } => {
-                uses.storages.insert(name.clone())
+                uses.storages.insert(name.clone());
             }
             Serves::Storage { name, busy_when: BusyWhen::Backups } => {
-                uses.backups.insert(name.clone())
+                uses.backups.insert(name.clone());
             }
-            Serves::Qnetd => false,
-        };
+            Serves::Qnetd => {}
+        }
     }
     Some(uses)
 }
@@ -46,6 +46,7 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
     if policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd)) {
         return QnetdIn::None;
     }
+
     // The policy does not say where qnetd runs. That matters only while a QDevice casts its votes.
     let (Some((_, votes)), Some(device)) = (&ledger.votes, ledger.device) else {
         return QnetdIn::None;
@@ -53,6 +54,7 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
     if !device.is_voting {
         return QnetdIn::None;
     }
+
     let members = seen.members();
     let stopping = ledger.stopping();
     let stays = |host: &HostName| members.contains(host) && !stopping.contains(host);

@@ -125,6 +125,7 @@ const CASES: &[Case] = &[
 fn a_host_may_go_off_only_if_nothing_keeps_it_on() {
     let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
     let policy = reading.policy.unwrap_or_else(|| panic!("{:?}", reading.faults));
+
     for (host, givens, expected) in CASES {
         let host = HostName::from(*host);
         let mut seen = Observation::blank(Moment { civil: at(12), monotonic: Duration::ZERO });
@@ -132,6 +133,7 @@ fn a_host_may_go_off_only_if_nothing_keeps_it_on() {
         for given in *givens {
             arrange(*given, &host, &policy, &mut seen, &mut ledger);
         }
+
         let found = verdicts(&policy, &seen, &ledger, at(12));
         assert!(found.contains(&(&host, *expected)), "{host} with {givens:?}: {found:?}");
     }
@@ -162,10 +164,12 @@ fn the_gate_lets_a_command_stop_only_an_unneeded_guest_that_was_started_on_reque
                 .write(at(10), &Entry::GuestRunning { guest, why, by_others: false, host }, &[])
                 .unwrap();
         }
+
         let record = ledger.guests.get_mut(&Vmid(200)).unwrap();
         record.started_on_request = started_on_request;
         record.stop_request =
             Some(StopRequest { by: "anna".into(), since: at(hour), returns: false });
+
         let dependencies = Dependencies::of(&policy, &seen, &ledger);
         let found = guests::guest_bounds(&policy, &seen, &ledger, &dependencies, at(12));
         assert_eq!(found.may_stop.contains(&Vmid(200)), may_stop, "{rule} at {hour}");

@@ -27,6 +27,7 @@ impl CommandContext<'_> {
         if !self.known_host(host)?.can_wake() && !self.seen.is_member(host) {
             return Err(refused!("no_address", host));
         }
+
         let expires = self.now.civil + LINK_VALID_FOR;
         let link = HourLink { host: host.clone(), digest: digest.into(), expires, goes_off };
         Ok(Accepted { entries: vec![Entry::LinkMade { link }], ..Accepted::default() })
@@ -40,6 +41,7 @@ impl CommandContext<'_> {
                 "use the web UI, or the link in a newer notification",
             ));
         };
+
         let mut accepted = self.another_hour(&link.host, link.goes_off, by)?;
         accepted
             .entries
@@ -62,6 +64,7 @@ impl CommandContext<'_> {
                 "try again when the power is back",
             ));
         }
+
         let begins = goes_off.unwrap_or(self.now.civil).max(self.now.civil);
         let lease_request = LeaseRequest {
             end: Some(begins + EXTENSION),
@@ -101,9 +104,9 @@ impl CommandContext<'_> {
                 "try again when that is over",
             ));
         }
+
         let paused_at = self.ledger.host(host).paused_since();
-        let mut leases = self.active_leases(host).into_iter();
-        if leases.any(|lease| Some(lease.since) > paused_at) {
+        if self.active_leases(host).iter().any(|lease| Some(lease.since) > paused_at) {
             return Ok(());
         }
         match self.facts().and_then(|facts| paused(&facts, host)).map(|pause| pause.by) {

@@ -86,15 +86,18 @@ impl CommandContext<'_> {
                 "give one: --for 24h or --until 18:00",
             ));
         };
+
         self.for_each_host(hosts, |host, settings| {
             self.ensure_not_low(host, settings)?;
             self.ensure_not_frozen(host)?;
             self.ensure_not_own_host(host)?;
+
             let until = self.facts().map_or(until, |facts| settled_end(facts, host, from, until));
             let booking =
                 OffBooking { by: by.to_owned(), from, until, command: Some(self.new_number()) };
             let mut accepted = self.book(&BookingView::off(host, &booking), host)?;
             accepted.entries.push(Entry::OffBooked { host: host.clone(), booking });
+
             if self.mode == Mode::DryRun {
                 accepted.sentences.push("in a dry run, spot powers no host off for this".into());
             } else if let Some(problem) =
@@ -122,12 +125,14 @@ impl CommandContext<'_> {
                 "cancel one; spot status lists them",
             ));
         }
+
         let state = new.state();
         let length = exactly(until.duration_since(*from).unsigned_abs());
         let sentence = format!(
             "this books {switched} to be {state} from {from:.0} until {until:.0} ({length})"
         );
         let mut accepted = Accepted::saying(sentence.into());
+
         for Booking { view: earlier, ending } in same_kind {
             if earlier.from != *from || earlier.key() != new.key() {
                 continue;
@@ -137,6 +142,7 @@ impl CommandContext<'_> {
                 accepted.sentences.push(text!(REPLIES, "replaces", earlier = earlier.describe()));
             }
         }
+
         let from = self.typed_beginning(new);
         accepted.afterwards.push(text!(REPLIES, "booking/cancel", host, from));
         Ok(accepted)
@@ -156,6 +162,7 @@ impl CommandContext<'_> {
         if from.is_some() || !bookings.iter().any(has_begun) {
             bookings.extend(self.begun_bookings(host, requester.by));
         }
+
         let is_meant = |booking: &&Booking| {
             let begins_then = match from {
                 Some(from) => from.as_second() / 60 == booking.view.from.as_second() / 60,
@@ -168,6 +175,7 @@ impl CommandContext<'_> {
         if from.is_some() && of_user.len() > 1 {
             return cancel_together(&of_user, requester);
         }
+
         let Some(Booking { view, ending }) = of_user.first().or(of_others.first()).copied() else {
             self.known_host(host)?;
             return Err(self.no_such_booking(host, from, &bookings));
@@ -177,6 +185,7 @@ impl CommandContext<'_> {
             let from = self.typed_beginning(view);
             return Err(refused!("booking/not_yours", booking = view.describe(), host, from));
         }
+
         let sentence = Text::from(format!("this cancels {}", view.describe()));
         let mut accepted = Accepted { entries: ending.clone(), ..Accepted::default() };
         if is_own {
@@ -238,14 +247,15 @@ impl CommandContext<'_> {
 
     /// The bookings to be on that have become leases.
     fn begun_bookings(&self, host: &HostName, by: &str) -> Vec<Booking> {
-        let held = self.unexpired_leases(host).map(|lease| (host, lease));
-        let leases = held.chain(self.moved_leases(host, by));
-        let begun = leases.filter(|(_, lease)| lease.tag.booked_from.is_some());
-        let with_ending = |(holder, lease): (&HostName, &Lease)| {
-            let ending = self.end_only(holder, std::slice::from_ref(lease), by).entries;
-            Booking { view: BookingView::on(holder, lease), ending }
-        };
-        begun.map(with_ending).collect()
+        self.unexpired_leases(host)
+            .map(|lease| (host, lease))
+            .chain(self.moved_leases(host, by))
+            .filter(|(_, lease)| lease.tag.booked_from.is_some())
+            .map(|(holder, lease)| {
+                let ending = self.end_only(holder, std::slice::from_ref(lease), by).entries;
+                Booking { view: BookingView::on(holder, lease), ending }
+            })
+            .collect()
     }
 
     fn typed_beginning(&self, booking: &BookingView) -> String {

@@ -19,6 +19,7 @@ impl CommandContext<'_> {
         if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
             return Ok(Accepted::saying("that has ended already".into()));
         }
+
         let accepted = self.evaluate(command, requester)?;
         if !self.names_ended_by(&accepted.entries).is_subset(shown) {
             return Err(CommandReply::refused(

@@ -47,6 +47,7 @@ impl CommandContext<'_> {
             CommandReply::Confirm { sentence } => (sentence, Default::default()),
             CommandReply::Accepted { .. } | CommandReply::Preview { .. } => Default::default(),
         };
+
         let was_cut_off = self.cut_off_at(holder, door).is_some();
         let until = if was_cut_off { door.in_use_until() } else { None };
         let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
@@ -98,6 +99,7 @@ impl CommandContext<'_> {
                 }
             }
         }
+
         let lease_entries = match runs_on {
             Some(host) => self.lease_where_it_runs(holder, door, host),
             None => self.lease_to_open(holder, door)?,
@@ -108,6 +110,7 @@ impl CommandContext<'_> {
             let Entry::LeaseOrPause { host, until, origin, .. } = &mut entry else { continue };
             *until = None;
             *origin = LeaseOrigin::Door;
+
             self.ensure_may_wake(door, host)?;
             if current_lease.is_none() {
                 self.ensure_not_cut_off(holder, door, host)?;
@@ -180,6 +183,7 @@ impl CommandContext<'_> {
         {
             return Ok(());
         }
+
         let idle = about(door.idle);
         Err(match &door.behind {
             DoorTarget::Guest(guest) => refused!("door/ended/guest", idle, guest),
@@ -196,10 +200,12 @@ impl CommandContext<'_> {
                 "the door works again when the power is back",
             ));
         }
+
         let record = self.ledger.host(host);
         if record.member || self.requested_leases(host).next().is_some() {
             return Ok(());
         }
+
         let wish = Wish::demand(self.now.civil);
         let Some(pause) = self.facts().and_then(|facts| pause_against(&facts, host, wish)) else {
             return Ok(());

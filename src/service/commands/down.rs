@@ -37,6 +37,7 @@ impl CommandContext<'_> {
         self.ensure_not_low(name, host)?;
         self.ensure_not_frozen(name)?;
         self.ensure_not_own_host(name)?;
+
         let by = requester.by;
         let others = self.leases_of_others(name, by);
         let descriptions = describe_leases(name, &others, by);
@@ -44,6 +45,7 @@ impl CommandContext<'_> {
             let sentence = text!(REPLIES, "others/end", leases = descriptions).into();
             return Err(CommandReply::Confirm { sentence });
         }
+
         let spares_others = leave_others && !others.is_empty();
         // An entry ends all leases of a holder for one guest. So a lease that has run out must be
         // spared too if its holder has another one that is spared.
@@ -59,7 +61,8 @@ impl CommandContext<'_> {
         for lease in leases.filter(|lease| is_ended(lease)) {
             accepted.entries.push(self.end_lease(name, lease, by));
         }
-        let ended = Vec::from_iter(self.active_leases(name).into_iter().filter(is_ended));
+        let ended: Vec<_> = self.active_leases(name).into_iter().filter(is_ended).collect();
+
         let EndOfDown { sentence: stays_off, time } = self.end_of_down(name, until);
         if spares_others {
             accepted.mention_others(text!(
@@ -162,6 +165,7 @@ impl CommandContext<'_> {
             None => (self.new_number(), Replaced { leases: Vec::new(), pause: earlier.cloned() }),
         };
         replaced.leases.extend(ended);
+
         if let Some(earlier) = earlier
             && repeated.is_none()
         {
@@ -173,6 +177,7 @@ impl CommandContext<'_> {
         {
             accepted.sentences.push(still_applies(&describe_pause(host, other, by)));
         }
+
         let by = PausedBy::Command(by.to_owned());
         let pause = Pause { by, since: self.now.civil, until, command: Some(number) };
         accepted.entries.push(pause.begun(host, next_window, replaced));
@@ -222,10 +227,12 @@ impl CommandContext<'_> {
             };
             sentences.push(sentence.into());
         }
+
         if self.seen.is_member(host) && !self.seen.clock_is_trusted() {
             sentences
                 .push(format!("{host} stays on for as long as spot's clock may be wrong").into());
         }
+
         let Some(facts) = self.facts() else { return sentences };
         if let Some(delay) = until.and_then(|until| delayed_window(&facts, host, until)) {
             sentences.push(delay.sentence(host).into());

@@ -24,6 +24,7 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         self.known_host(name)?;
         self.ensure_not_frozen(name)?;
+
         let record = self.ledger.host(name);
         let id = host_id(CommandWant::Drain, name);
         let command = Some(self.new_number());
@@ -39,6 +40,7 @@ impl CommandContext<'_> {
             }
             return Ok(accepted.with_follow_id(id));
         }
+
         // Guests that were started manually are not named: their user is probably the one who
         // drains.
         let mut others = self.leases_of_others(name, requester.by);
@@ -48,6 +50,7 @@ impl CommandContext<'_> {
         if !others.is_empty() && !requester.confirmed && !leave_others {
             return Err(CommandReply::Confirm { sentence: described });
         }
+
         let is_powering_off = self.ledger.power_off_progress(name).is_requested();
         let is_off = is_powering_off || record.presence() != Presence::On;
         let sentence = if is_off {
@@ -56,6 +59,7 @@ impl CommandContext<'_> {
             text!(REPLIES, "drain", host = name)
         };
         let mut accepted = Accepted::recording(entry, sentence);
+
         if !others.is_empty() {
             accepted.mention_others(described.into());
         }
@@ -80,12 +84,14 @@ impl CommandContext<'_> {
         if seen.quorate != Some(true) || !seen.members().contains(name) {
             return None;
         }
+
         let mut staying = seen.members();
         staying.retain(|host| host != name && self.ledger.host(host).drained().is_none());
         let count = self.ledger.vote_count(&staying, QDEVICE_VOTES)?;
         if count.present >= count.needed {
             return None;
         }
+
         let wake = match self.host_to_restore_quorum(&staying) {
             Some(host) => text!(CAUSES, "remedy/up_first", host),
             None => Text::from("leave it on"),
@@ -108,6 +114,7 @@ impl CommandContext<'_> {
             if !is_off || policy.host(host).is_none() {
                 continue;
             }
+
             let mut members = staying.clone();
             members.insert(host.clone());
             let count = self.ledger.vote_count(&members, QDEVICE_VOTES);
@@ -131,6 +138,7 @@ impl CommandContext<'_> {
             self.known_host(name)?;
             return Ok(Accepted::saying(format!("{name} is not drained").into()));
         }
+
         let entry = Entry::DrainReleased { host: name.clone(), by: by.to_owned(), only: None };
         let mut accepted = Accepted::recording(entry, text!(REPLIES, "undrain", host = name));
         for drain in record.drain_commands().iter().filter(|drain| drain.by != by) {
@@ -138,6 +146,7 @@ impl CommandContext<'_> {
             accepted.sentences.push(text!(REPLIES, "others/end", leases));
         }
         accepted.sentences.dedup();
+
         // The host is back in service, so a `spot down` for the same work ends too.
         let ends = |pause: &Pause| pause.is_command() && may_end(pause);
         accepted.add(self.end_pauses(name, by, ends));
@@ -158,6 +167,7 @@ impl CommandContext<'_> {
         if drains.iter().all(|drain| drain.by == by) {
             return self.undrain(host, by, may_end);
         }
+
         let mut accepted = Accepted::default();
         for drain in &drains {
             if drain.by == by {
@@ -194,6 +204,7 @@ impl CommandContext<'_> {
             let sentence = format!("{name} is already frozen, by {}", freeze.by);
             return Ok(Accepted::saying(sentence.into()));
         }
+
         let entry = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
         let mut accepted = Accepted::recording(entry, text!(REPLIES, "freeze", host = name));
         if record.drained().is_some() {

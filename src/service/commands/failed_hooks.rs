@@ -20,12 +20,14 @@ impl CommandContext<'_> {
             Some(hooks) if !is_booking => hooks,
             Some(_) | None => return self.up(name, host, lease_request),
         };
+
         self.ensure_not_frozen(name)?;
         let mut accepted = match host.tier {
             // A host of tier low is always on, and takes no lease.
             Tier::Low => Accepted::default(),
             Tier::Medium | Tier::High => self.up(name, host, lease_request)?,
         };
+
         let sentence =
             format!("these hooks of {name} run now, because one has failed: {}", list(&hooks));
         let due = Entry::HooksDue { host: name.clone(), hooks, given_up: false };

@@ -36,8 +36,10 @@ impl CommandContext<'_> {
             Some(host) => host.clone(),
             None => self.host_for_guest(vmid)?,
         };
-        let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
-        let afterwards = afterwards.or_else(|| self.usual_hours(vmid, &host, lease_request));
+        let afterwards = self
+            .facts()
+            .and_then(|facts| outlasts_lease(&facts, vmid, &host))
+            .or_else(|| self.usual_hours(vmid, &host, lease_request));
         accepted.sentences.extend(afterwards.map(Text::from));
         Ok(accepted)
     }
@@ -58,6 +60,7 @@ impl CommandContext<'_> {
         if lease_request.origin != LeaseOrigin::Requested || !follows_host {
             return None;
         }
+
         let has_open_request = self
             .ledger
             .leases()
@@ -84,6 +87,7 @@ impl CommandContext<'_> {
         if lease_request.from.is_none() {
             self.ensure_not_being_shut_down(vmid, guest)?;
         }
+
         let mut accepted = self.lease(host, settings, lease_request, Some(vmid))?;
         let is_stopping = self.ledger.is_stopping(vmid) && lease_request.from.is_none();
         // PVE shows a stopped VM as running during its backup.
@@ -93,6 +97,7 @@ impl CommandContext<'_> {
             && self.seen.is_member(&guest.host)
             && !runs_only_for_backup
             && !is_stopping;
+
         if is_stopping {
             accepted
                 .sentences
@@ -104,6 +109,7 @@ impl CommandContext<'_> {
             }
             Some(_) | None => describe(vmid, guest, runs, &target),
         });
+
         if !runs && let Some(facts) = self.facts() {
             let needed = list(facts.dependencies.needs_of(vmid));
             if !needed.is_empty() {
@@ -121,8 +127,9 @@ impl CommandContext<'_> {
     pub(super) fn release_guest(&self, guest: Vmid, by: &str) -> Result<Accepted, CommandReply> {
         let mut accepted = Accepted::default();
         for (host, record) in self.ledger.hosts.iter() {
-            let leases = record.leases.iter();
-            for lease in leases.filter(|lease| lease.by == by && lease.guest == Some(guest)) {
+            for lease in
+                record.leases.iter().filter(|lease| lease.by == by && lease.guest == Some(guest))
+            {
                 let sentence = Text::from(format!(
                     "your request for guest {guest} ends, and no longer keeps {host} on"
                 ));
@@ -135,6 +142,7 @@ impl CommandContext<'_> {
                 "it may have ended already, or it was made under another name",
             ));
         }
+
         accepted.sentences.dedup();
         accepted
             .sentences
@@ -189,8 +197,12 @@ impl CommandContext<'_> {
 
     /// The host of a guest, or that to which `spot` is migrating it.
     fn next_host(&self, vmid: Vmid, guest: &ObservedGuest) -> HostName {
-        let mut destinations = self.ledger.requested().filter_map(Request::guest_and_destination);
-        destinations.find(|(moved, _)| *moved == vmid).map_or(&guest.host, |(_, to)| to).clone()
+        self.ledger
+            .requested()
+            .filter_map(Request::guest_and_destination)
+            .find(|(moved, _)| *moved == vmid)
+            .map_or(&guest.host, |(_, to)| to)
+            .clone()
     }
 
     /// Chooses the host on which the guest will run, as the top of this file describes.
@@ -201,6 +213,7 @@ impl CommandContext<'_> {
         let Some(rule) = rule else { return stays(None) };
         let undrained = rule.prefer.iter().find(|host| self.ledger.host(host).drained().is_none());
         let Some(preferred) = undrained.or(rule.prefer.first()) else { return stays(None) };
+
         let host = &guest.host;
         if preferred == host {
             return Ok(TargetHost { host: preferred.clone(), because: None });
@@ -212,6 +225,7 @@ impl CommandContext<'_> {
         if is_hibernated {
             return stays(Some(Text::from("it is hibernated there and has to run first")));
         }
+
         let rule_names_its_host = rule.prefer.contains(host);
         if !self.seen.is_member(host) {
             if !rule_names_its_host {
@@ -224,6 +238,7 @@ impl CommandContext<'_> {
         if self.ledger.host(host).is_frozen() {
             return Err(refused!("lies_frozen", guest = vmid, host));
         }
+
         let runs = migrates_as_running(vmid, guest)?;
         // Whether a container may restart depends only on its rule, everything else on its
         // configuration. If that is unknown, the plan reads it and reports the result.
@@ -375,12 +390,13 @@ guests:
         let mut seen = Observation::blank(Moment { civil, monotonic: Duration::ZERO });
         seen.quorate = Some(true);
         for (host, member) in [("host1", true), ("host2", false), ("host3", false)] {
-            let look = ObservedHost {
+            let observed = ObservedHost {
                 reported: ReportedStatus::Unknown,
                 ..ObservedHost::plain(host, Some(member))
             };
-            seen.hosts.insert(host.into(), look);
+            seen.hosts.insert(host.into(), observed);
         }
+
         for (vmid, kind, host, status, tag, lock) in [
             (101, GuestKind::Vm, "host1", "running", "desktop", None),
             (201, GuestKind::Vm, "host3", "stopped", "gpu", None),
@@ -395,13 +411,13 @@ guests:
             (210, GuestKind::Vm, "host1", "stopped", "other", None),
             (211, GuestKind::Vm, "host1", "stopped", "template", None),
         ] {
-            let look = ObservedGuest {
+            let observed = ObservedGuest {
                 template: tag == "template",
                 tags: BTreeSet::from([tag.to_owned()]).into(),
                 lock: lock.map(str::to_owned),
                 ..ObservedGuest::plain(kind, host.into(), RunState::parse(status))
             };
-            seen.guests.insert(Vmid(vmid), look);
+            seen.guests.insert(Vmid(vmid), observed);
         }
         seen
     }
@@ -420,7 +436,7 @@ guests:
             forecast: None,
         };
         let guest = Some(Vmid(guest));
-        let ask = Command::Up {
+        let command = Command::Up {
             from: None,
             hosts: vec![],
             guest: guest.map(Into::into),
@@ -429,7 +445,8 @@ guests:
             because: None,
             alone: false,
         };
-        match context.evaluate(&ask, Requester { by: "anna", confirmed: false }) {
+
+        match context.evaluate(&command, Requester { by: "anna", confirmed: false }) {
             Ok(granted) => granted.entries.iter().find_map(|entry| match entry {
                 Entry::LeaseOrPause { host, guest: of, .. } if *of == guest => {
                     Some(host.to_string())
@@ -471,7 +488,7 @@ guests:
     fn guests_neither_leave_frozen_hosts_nor_enter_excluded_ones() {
         let by = "eva".to_owned();
         let now = seen().at.civil;
-        let aside = |entry: Entry| {
+        let ledger_with = |entry: Entry| {
             let mut ledger = Ledger::default();
             ledger.write(now, &entry, &[]).unwrap();
             ledger
@@ -479,8 +496,9 @@ guests:
         let frozen =
             |host: &str| Entry::Frozen { host: host.into(), by: by.clone(), keeps_drain: true };
         let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone(), command: None };
-        assert_eq!(leased(&aside(frozen("host3")), 201), None);
-        assert_eq!(leased(&aside(frozen("host1")), 101), None);
-        assert_eq!(leased(&aside(drained), 201), None);
+
+        assert_eq!(leased(&ledger_with(frozen("host3")), 201), None);
+        assert_eq!(leased(&ledger_with(frozen("host1")), 101), None);
+        assert_eq!(leased(&ledger_with(drained), 201), None);
     }
 }

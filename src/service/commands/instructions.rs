@@ -61,7 +61,8 @@ impl CommandContext<'_> {
     /// power button gives is no instruction, and neither is a booking that has not begun.
     pub(super) fn instructions(&self, host: &HostName, user: &str) -> Vec<Instruction> {
         let record = self.ledger.host(host);
-        let mut all = Vec::from_iter(record.manual_shutdown().map(Instruction::ManualShutdown));
+        let mut all: Vec<_> =
+            record.manual_shutdown().map(Instruction::ManualShutdown).into_iter().collect();
         all.extend(record.drain_commands().into_iter().map(Instruction::Drain));
         all.extend(self.standing_pauses(host).cloned().map(Instruction::Pause));
         if let Some(since) = self.ledger.test_wakes.get(host) {
@@ -71,6 +72,7 @@ impl CommandContext<'_> {
         let own_leases = self.unexpired_leases(host).filter(|lease| lease.by == user);
         all.extend(own_leases.cloned().map(Instruction::Lease));
         all.extend(self.leases_of_others(host, user).into_iter().map(Instruction::Lease));
+
         all.sort_by_key(Instruction::number);
         all
     }
@@ -89,8 +91,7 @@ impl CommandContext<'_> {
     /// The leases of `host` that have not run out, including those that go on only if the host
     /// returns from a reboot.
     pub(super) fn unexpired_leases(&self, host: &HostName) -> impl Iterator<Item = &Lease> {
-        let leases = self.ledger.host(host).leases.iter();
-        leases.filter(|lease| {
+        self.ledger.host(host).leases.iter().filter(|lease| {
             lease.until.is_none_or(|until| self.now.civil < until) || !self.seen.clock_is_trusted()
         })
     }
@@ -115,6 +116,7 @@ pub(crate) fn standing_names(ledger: &Ledger) -> BTreeSet<String> {
             let guest = lease.guest.map_or(0, |guest| guest.0);
             names.insert(format!("{first}/lease-{guest}/{}", lease.number()));
         }
+
         let mut add =
             |kind: &str, number: CommandNumber| names.insert(format!("{host}/{kind}/{number}"));
         for pause in &record.pauses {
@@ -126,6 +128,7 @@ pub(crate) fn standing_names(ledger: &Ledger) -> BTreeSet<String> {
         for booking in &record.off_bookings {
             add("off", booking.number());
         }
+
         let others = [
             ("freeze", record.frozen().map(|freeze| freeze.since)),
             ("shutdown", record.manual_shutdown()),
@@ -173,7 +176,8 @@ pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -
         leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
     let mut descriptions: Vec<Text> =
         requested.into_iter().map(|lease| describe_lease(host, lease, reader)).collect();
-    let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
+
+    let guests: BTreeSet<_> = started.iter().filter_map(|lease| lease.guest).collect();
     if guests.len() > 1 {
         let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
         descriptions.push(

@@ -32,6 +32,7 @@ impl CommandContext<'_> {
                 if hosts.is_empty() && guest.is_none() {
                     return Ok(Accepted::default());
                 }
+
                 let up = Command::Up {
                     hosts,
                     guest,
@@ -94,6 +95,7 @@ impl CommandContext<'_> {
             .leases_of(holder)
             .map(|(host, lease)| self.end_lease(host, lease, holder))
             .collect();
+
         for (host, record) in self.ledger.hosts.iter() {
             let stays_on = self.seen.is_member(host) && !self.seen.is_shutting_down(host);
             if stays_on && record.rebooted_by.as_deref() == Some(holder) {
@@ -124,6 +126,7 @@ impl CommandContext<'_> {
                 });
             }
         }
+
         for (host, record) in self.ledger.hosts.iter() {
             if let Some(lapsed) = record.lapsed.iter().find(|lease| lease.by == holder)
                 && let Some(regranted) = self.regrant(host, lapsed)

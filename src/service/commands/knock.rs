@@ -34,13 +34,18 @@ impl CommandContext<'_> {
         if self.is_repeated_knock(target) {
             return Ok(Accepted::default());
         }
+
         match target {
             KnockTarget::Guest(guest) => {
                 if let Some(cause) = self.why_wake_is_in_vain(*guest) {
                     return Err(CommandReply::blocked_by(&cause));
                 }
-                let name = self.seen.guests.get(guest).and_then(|seen| seen.name.clone());
-                let name = name.or_else(|| self.ledger.guest(*guest).name.clone());
+                let name = self
+                    .seen
+                    .guests
+                    .get(guest)
+                    .and_then(|seen| seen.name.clone())
+                    .or_else(|| self.ledger.guest(*guest).name.clone());
                 self.up_guest(*guest, &lease_request(name))
             }
             KnockTarget::Host(host) if self.was_sent_by_spot(knock, host) => {

@@ -36,6 +36,7 @@ impl CommandContext<'_> {
                 "write its date into a policy",
             ));
         }
+
         let end = match (until, seconds) {
             (None, None) => return Ok(None),
             (Some(_), Some(_)) => {
@@ -47,6 +48,7 @@ impl CommandContext<'_> {
             (Some(until), None) => Some(until),
             (None, Some(seconds)) => begins.checked_add(Duration::from_secs(seconds)).ok(),
         };
+
         match end {
             Some(end) if end <= begins && from.is_some() => {
                 let sentence = format!("that would end before it begins ({begins:.0})");
@@ -73,6 +75,7 @@ impl CommandContext<'_> {
         let Some(guest) = guest else { return self.lease_all(hosts, None, lease_request) };
         self.ensure_guests_are_seen()?;
         let guest = self.guest_number(guest)?;
+
         let entries = self.gather_requests(guest, &self.host_for_guest(guest)?, lease_request);
         let ledger = self.ledger_after(&entries).expect("a lease concerns no operation");
         let context = CommandContext { ledger: &ledger, ..*self };
@@ -136,6 +139,7 @@ impl CommandContext<'_> {
         if !host.can_wake() && !is_on {
             return Err(refused!("no_address", host = name));
         }
+
         let now = self.now.civil;
         let until = match lease_request.end {
             Some(end) => end,
@@ -153,6 +157,7 @@ impl CommandContext<'_> {
             alone: lease_request.alone,
             tag: CommandTag::default(),
         };
+
         if lease_request.from.is_some() {
             self.book_lease(name, lease, lease_request.confirmed)
         } else {
@@ -177,6 +182,7 @@ impl CommandContext<'_> {
             let sentence = format!("{name} is woken for a booking only when the power is back");
             warning = Some(sentence.into());
         }
+
         let mut accepted = self.book_on(name, lease)?;
         if let Some(warning) = warning {
             accepted.sentences.insert(0, warning);
@@ -202,6 +208,7 @@ impl CommandContext<'_> {
             Tier::Low => Accepted::saying(format!("{name} is always on").into()),
             Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
+
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
         if let Some(end) = later_end {
@@ -211,6 +218,7 @@ impl CommandContext<'_> {
             )));
         }
         accepted.sentences.extend(self.pause_after_lease(name, until));
+
         let id = up_id(name, lease.guest, &lease.by);
         let mut entry = lease.granted(name);
         if let Entry::LeaseOrPause { longer, .. } = &mut entry {
@@ -252,7 +260,9 @@ impl CommandContext<'_> {
             .unwrap_or_else(|| TimeOn::until(until, false));
         let mut accepted = Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
         // A request for a guest has its use also on a host that is on anyway.
-        accepted.afterwards.extend(hint.filter(|_| lease.guest.is_none()));
+        if lease.guest.is_none() {
+            accepted.afterwards.extend(hint);
+        }
         accepted
     }
 
@@ -265,8 +275,7 @@ impl CommandContext<'_> {
     /// Whether a guest on another host prefers this one to that.
     fn is_preferred_by_guest_elsewhere(&self, name: &HostName) -> bool {
         let Some(facts) = self.facts() else { return false };
-        let mut guests = facts.guests();
-        guests.any(|guest| {
+        facts.guests().any(|guest| {
             let mut better = guest.preferred_hosts().iter().take_while(|host| **host != guest.host);
             better.any(|host| host == name)
         })
@@ -298,6 +307,7 @@ impl CommandContext<'_> {
         let Some(facts) = self.facts() else { return Ok(None) };
         let guest = guest.and_then(|guest| facts.guest(guest));
         let Some(outage) = outage::against_use(&facts, host, guest) else { return Ok(None) };
+
         let Outage { policy, condition, over_leases } = outage;
         if over_leases {
             return Err(CommandReply::refused(

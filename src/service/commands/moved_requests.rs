@@ -13,8 +13,9 @@ impl CommandContext<'_> {
     pub(super) fn moved_leases(&self, host: &HostName, by: &str) -> Vec<(&HostName, &Lease)> {
         let mut moved = Vec::new();
         for holder in self.ledger.hosts.keys().filter(|holder| *holder != host) {
-            let leases = self.unexpired_leases(holder);
-            let own = leases.filter(|lease| lease.by == by && was_asked_on(lease, host));
+            let own = self
+                .unexpired_leases(holder)
+                .filter(|lease| lease.by == by && was_asked_on(lease, host));
             moved.extend(own.map(|lease| (holder, lease)));
         }
         moved
@@ -40,15 +41,22 @@ impl CommandContext<'_> {
         new: &LeaseRequest<'_>,
     ) -> Vec<Entry> {
         let is_earlier = |lease: &&Lease| lease.guest == Some(guest) && lease.by == new.by;
-        let others = self.ledger.hosts.iter().filter(|(holder, _)| *holder != to);
-        let entries = others.filter_map(|(holder, record)| match new.from {
-            Some(from) => {
-                let mut bookings = record.bookings.iter().filter(is_earlier);
-                bookings.find(|booking| booking.since == from)?.booking_moved(holder, to)
-            }
-            None => self.active_leases_held_by(holder).iter().find(is_earlier)?.moved(holder, to),
-        });
-        entries.collect()
+        self.ledger
+            .hosts
+            .iter()
+            .filter(|(holder, _)| *holder != to)
+            .filter_map(|(holder, record)| match new.from {
+                Some(from) => record
+                    .bookings
+                    .iter()
+                    .filter(is_earlier)
+                    .find(|booking| booking.since == from)?
+                    .booking_moved(holder, to),
+                None => {
+                    self.active_leases_held_by(holder).iter().find(is_earlier)?.moved(holder, to)
+                }
+            })
+            .collect()
     }
 }
 

@@ -21,6 +21,7 @@ impl CommandContext<'_> {
                 _ => {}
             }
         }
+
         for host in &hosts {
             self.number_leases_of(host, &mut accepted);
         }
@@ -30,12 +31,13 @@ impl CommandContext<'_> {
     /// One command can take two leases of a host: for the host itself, and for a guest.
     fn number_leases_of(&self, host: &HostName, accepted: &mut Accepted) {
         let entries = accepted.entries.iter().filter(|entry| is_lease_of(host, entry));
-        let new = Vec::from_iter(entries.clone().filter_map(|entry| entry.lease(self.now.civil)));
+        let new: Vec<_> = entries.clone().filter_map(|entry| entry.lease(self.now.civil)).collect();
         let after = self.ledger_after(entries).expect("a lease concerns no operation");
         let (number, mut replaced) = match self.repeated_command(host, &new) {
             Some(number) => (number, self.ledger.host(host).undo_log.replaced_by(number)),
             None => (self.new_number(), Replaced::default()),
         };
+
         replaced.drop_expired(self.now.civil);
         for lease in self.active_leases(host) {
             let is_replaced = self.ledger.host(host).leases.contains(&lease)
@@ -46,6 +48,7 @@ impl CommandContext<'_> {
                 replaced.leases.push(lease);
             }
         }
+
         for entry in accepted.entries.iter_mut().filter(|entry| is_lease_of(host, entry)) {
             if let Entry::LeaseOrPause { tag, replaces, .. } = entry {
                 tag.command = Some(number);
@@ -58,8 +61,9 @@ impl CommandContext<'_> {
     fn repeated_command(&self, host: &HostName, new: &[Lease]) -> Option<CommandNumber> {
         let user = &new.first()?.by;
         let latest = self.latest_command(host, user)?;
-        let earlier = self.unexpired_leases(host).filter(|lease| lease.tag.command == Some(latest));
-        let earlier = Vec::from_iter(earlier);
+        let earlier: Vec<_> =
+            self.unexpired_leases(host).filter(|lease| lease.tag.command == Some(latest)).collect();
+
         let is_repeated = |old: &&Lease| new.iter().any(|lease| repeats(lease, old));
         let is_repetition = |lease: &Lease| earlier.iter().any(|old| repeats(lease, old));
         (earlier.iter().all(is_repeated) && new.iter().all(is_repetition)).then_some(latest)

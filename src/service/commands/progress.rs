@@ -117,6 +117,7 @@ impl ProgressTracker {
         if !turn.plan.desired.is_empty() {
             self.advance(turn);
         }
+
         let shown = self.known.as_ref()?.values().filter(|command| {
             command.state != CommandState::Cancelled
                 || turn.now < command.at + ENDED_COMMAND_RETENTION
@@ -132,6 +133,7 @@ impl ProgressTracker {
     fn advance(&mut self, turn: &TurnSnapshot<'_>) {
         let previous = self.known.take().unwrap_or_default();
         let busy = turn.busy_hosts();
+
         let mut commands = BTreeMap::new();
         for (id, active) in turn.active_commands() {
             // An undo can bring back a command that was cancelled.
@@ -147,6 +149,7 @@ impl ProgressTracker {
             }
             commands.insert(id, command);
         }
+
         // Commands of the last turn are kept for a while after their end, unless an active command
         // has the same id.
         for (id, command) in previous {
@@ -160,6 +163,7 @@ impl ProgressTracker {
                 commands.entry(id).or_insert(ended);
             }
         }
+
         for command in commands.values_mut() {
             turn.note_late_stop(command);
         }
@@ -182,6 +186,7 @@ impl ProgressTracker {
             self.schedule_turn(turn.now + REREAD_TIMEOUT);
             return turn.progress_of_stop(command, guest);
         }
+
         let host_is_idle = !busy.contains(&command.host);
         let judged = match turn.goal_reached(&command) {
             Some(goal) => self.finish_if_settled(turn, &command, goal, host_is_idle),
@@ -211,6 +216,7 @@ impl ProgressTracker {
         if turn.awaits_starts(command) {
             return None;
         }
+
         let host_was_idle = !self.busy.contains(&command.host);
         if goal.is_final || (host_is_idle && host_was_idle) {
             return Some(command.clone().with_state(turn.now, CommandState::Done, goal.sentence));
@@ -235,6 +241,7 @@ impl ProgressTracker {
         } else if let Some(sentence) = turn.ready_despite(command, block) {
             return Some(command.clone().with_state(turn.now, CommandState::Done, sentence));
         }
+
         // If the action is retried, `until` is the time of the next attempt and not the end of the
         // block.
         let will_retry = block.code.tried_again() || turn.was_declined(command, block);
@@ -242,6 +249,7 @@ impl ProgressTracker {
         if let Some(until) = until {
             self.schedule_turn(until);
         }
+
         let why = &block.sentence;
         let why = match turn.future_end(block.until) {
             Some(at) if will_retry => format!("{why}; the next try is at {at:.0}"),
@@ -262,11 +270,13 @@ impl ProgressTracker {
             let sentence = format!("{} took longer than {}", command.host, about(COMMAND_TIMEOUT));
             return command.with_state(turn.now, CommandState::Late, sentence);
         }
+
         // A migration needs no polling, because its end triggers a turn.
         let migrates = turn.requests(&command.host).any(|in_flight| in_flight.request.migrates());
         if !migrates && turn.now < command.since + FAST_POLL_DURATION {
             self.schedule_turn(turn.seen.at.civil + FAST_POLL_INTERVAL);
         }
+
         let announced_end = self.announced_ends.entry(command.host.clone()).or_default();
         let sentence = turn.step(&command, announced_end);
         command.with_state(turn.now, CommandState::UnderWay, sentence)
@@ -382,9 +392,12 @@ impl TurnSnapshot<'_> {
 
     /// The hosts for which something is in progress.
     fn busy_hosts(&self) -> BTreeSet<HostName> {
-        let operations = self.ledger.operations.values();
-        let in_progress = operations.filter(|operation| !self.is_stalled(operation));
-        in_progress.map(|operation| operation.purpose.host().clone()).collect()
+        self.ledger
+            .operations
+            .values()
+            .filter(|operation| !self.is_stalled(operation))
+            .map(|operation| operation.purpose.host().clone())
+            .collect()
     }
 
     /// The requests in flight for a host.

@@ -37,6 +37,7 @@ impl CommandContext<'_> {
         if record.drain_commands().iter().any(|drain| drain.by == by) {
             return self.end_own_drain(host, by, may_end_pause);
         }
+
         let mut accepted = self.end_without_confirmation(host, by, scope);
         let has_ended_nothing = accepted.entries.is_empty();
         if has_ended_nothing && scope == (ReleaseScope::Own { repeatable: true }) {
@@ -45,6 +46,7 @@ impl CommandContext<'_> {
                 "{by} has no request for {host} now, and has not drained it"
             ))));
         }
+
         let others = self.leases_of_others(host, by);
         if has_ended_nothing && !self.booked_leases(host).is_empty() {
             let has_own_booking = self.has_booking_by(host, by);
@@ -52,6 +54,7 @@ impl CommandContext<'_> {
                 return self.cancel_later_leases(host, requester);
             }
         }
+
         accepted.sentences.extend(self.standing_bookings(host));
         if !others.is_empty() {
             let leases = describe_leases(host, &others, by);
@@ -62,6 +65,7 @@ impl CommandContext<'_> {
                 accepted.mention_others(text!(REPLIES, "others/stand", host, leases));
             }
         }
+
         if accepted.entries.is_empty() {
             return Err(self.nothing_to_end(host, by));
         }
@@ -81,10 +85,12 @@ impl CommandContext<'_> {
             accepted.add(self.end_manual_shutdown(host, by));
             accepted.sentences.dedup();
         }
+
         let may_end_test = scope == ReleaseScope::All || record.tested_by.as_deref() == Some(by);
         if self.ledger.test_wakes.contains_key(host) && may_end_test {
             accepted.add(self.cancel_test_wake(host, by));
         }
+
         for lease in record.leases.iter().filter(|lease| lease.by == by) {
             accepted.entries.push(self.end_lease(host, lease, by));
         }
@@ -103,7 +109,7 @@ impl CommandContext<'_> {
     /// for the same guest, so the reply names each of them.
     fn end_moved_lease(&self, holder: &HostName, moved: &Lease, by: &str) -> Accepted {
         let ends = |lease: &&Lease| lease.by == by && lease.guest == moved.guest;
-        let leases = Vec::from_iter(self.unexpired_leases(holder).filter(ends).cloned());
+        let leases: Vec<_> = self.unexpired_leases(holder).filter(ends).cloned().collect();
         let sentence = text!(REPLIES, "others/end", leases = describe_leases(holder, &leases, by));
         Accepted::recording(self.end_lease(holder, moved, by), sentence)
     }
@@ -121,6 +127,7 @@ impl CommandContext<'_> {
         if accepted.entries.is_empty() {
             return accepted;
         }
+
         for pause in &record.pauses {
             let described = describe_pause(host, pause, by);
             accepted.sentences.push(if ends(pause) {
@@ -151,6 +158,7 @@ impl CommandContext<'_> {
         if let Err(refusal) = self.known_host(host).and_then(|_| self.ensure_not_frozen(host)) {
             return refusal;
         }
+
         let record = self.ledger.host(host);
         let is_testing = self.ledger.test_wakes.contains_key(host);
         if record.drained().is_some() || !record.pauses.is_empty() || is_testing {
@@ -182,6 +190,7 @@ impl CommandContext<'_> {
         let mut accepted = Accepted::default();
         let mut bookings = self.booked_leases(host);
         bookings.retain(|(_, booking)| !has_own_booking || booking.by == requester.by);
+
         for (holder, booking) in bookings {
             let Lease { by, since, .. } = booking;
             if !has_own_booking && !requester.confirmed {
@@ -190,6 +199,7 @@ impl CommandContext<'_> {
                     format!("to cancel it anyway: spot release {host} --yes"),
                 ));
             }
+
             accepted.entries.push(booking.unbooked(holder, format!("{} ended it", requester.by)));
             let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");
             if has_own_booking {

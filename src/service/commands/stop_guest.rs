@@ -27,6 +27,7 @@ impl CommandContext<'_> {
             let sentence = format!("guest {vmid} is just being started");
             return Err(CommandReply::refused(sentence, "try again when it runs"));
         }
+
         let mut accepted = if runs {
             self.ensure_not_frozen(host)?;
             self.ensure_may_stop(&facts, guest, by)?;
@@ -37,6 +38,7 @@ impl CommandContext<'_> {
         if runs && use_state(&facts, guest).is_in_use() {
             accepted.mention_others(format!("guest {vmid} is in use").into());
         }
+
         let is_request =
             |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
         for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
@@ -51,6 +53,7 @@ impl CommandContext<'_> {
             }
         }
         accepted.sentences.dedup();
+
         if !accepted.others.is_empty() && !requester.confirmed {
             return Err(CommandReply::Confirm { sentence: accepted.others.join(", and ") });
         }
@@ -67,9 +70,14 @@ impl CommandContext<'_> {
     ) -> Result<(), CommandReply> {
         const IN_PVE: &str = "if you are sure, shut it down in PVE";
         let vmid = guest.vmid;
-        let users = facts.dependencies.users_of(vmid);
-        let users = users.filter(|user| self.ledger.guest(*user).runs().is_some());
-        let users = list(users.map(|user| format!("guest {user}")));
+        let users = list(
+            facts
+                .dependencies
+                .users_of(vmid)
+                .filter(|user| self.ledger.guest(*user).runs().is_some())
+                .map(|user| format!("guest {user}")),
+        );
+
         let (why, remedy) = if *self.here == Here::Guest(vmid) {
             ("spot itself runs in it".into(), IN_PVE)
         } else if facts.policy.quorum().qnetd == Some(Qnetd::Guest(vmid)) {
@@ -97,6 +105,7 @@ impl CommandContext<'_> {
         } else {
             return Ok(());
         };
+
         let sentence = format!("guest {vmid} is not shut down, because {why}");
         let own_request =
             self.ledger.leases().find(|(_, lease)| lease.guest == Some(vmid) && lease.by == by);
@@ -122,6 +131,7 @@ fn shut_down(facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Accepted {
     } else {
         "then stays off".to_owned()
     };
+
     let entry =
         Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned(), returns };
     Accepted::recording(

@@ -17,13 +17,16 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let instructions = self.instructions(host, requester.by);
         let own_latest = self.latest_command(host, requester.by);
-        let moved = self.moved_leases(host, requester.by).into_iter();
-        let moved = moved.filter(|(_, lease)| Some(lease.number()) >= own_latest);
-        let moved = moved.max_by_key(|(_, lease)| lease.number());
+        let moved = self
+            .moved_leases(host, requester.by)
+            .into_iter()
+            .filter(|(_, lease)| Some(lease.number()) >= own_latest)
+            .max_by_key(|(_, lease)| lease.number());
         // One command can lease both a host and a guest that has left it since.
         let latest = self
             .instruction_to_undo(host, &instructions, requester)
             .filter(|latest| moved.is_none_or(|(_, lease)| lease.number() == latest.number()));
+
         let mut accepted = match latest {
             Some(Instruction::Lease(lease)) => self.undo_up(host, lease, requester.by)?,
             Some(Instruction::Pause(pause)) => self.undo_pause(host, pause, requester)?,
@@ -36,6 +39,7 @@ impl CommandContext<'_> {
         if let Some((holder, lease)) = moved {
             accepted.add(self.undo_up(holder, lease, requester.by)?);
         }
+
         for instruction in instructions.iter().rev() {
             if latest.is_none_or(|latest| !is_same_command(instruction, latest)) {
                 accepted.sentences.push(still_applies(&instruction.describe(host, requester.by)));
@@ -95,6 +99,7 @@ impl CommandContext<'_> {
                 format!("to end that: spot release {host}{confirmation}"),
             ));
         }
+
         let undone = self.leases_of_command(host, latest);
         let mut accepted = self.end_only(host, &undone, by);
         if let Some(command) = latest.tag.command {
@@ -108,10 +113,15 @@ impl CommandContext<'_> {
     /// All leases that the command behind `lease` has granted: one command can lease both a host
     /// and a guest on it.
     fn leases_of_command(&self, host: &HostName, lease: &Lease) -> Vec<Lease> {
-        let leases = self.unexpired_leases(host).filter(|other| {
-            other.tag.command.is_some() && other.tag.command == lease.tag.command && *other != lease
-        });
-        leases.chain([lease]).cloned().collect()
+        self.unexpired_leases(host)
+            .filter(|other| {
+                other.tag.command.is_some()
+                    && other.tag.command == lease.tag.command
+                    && *other != lease
+            })
+            .chain([lease])
+            .cloned()
+            .collect()
     }
 
     /// Takes these leases back, and no others. An entry ends all leases of a holder for one guest,
@@ -131,6 +141,7 @@ impl CommandContext<'_> {
                 accepted.mention_others(ended);
             }
         }
+
         let is_ended_too = |other: &&Lease| {
             !leases.contains(other)
                 && leases.iter().any(|lease| (&lease.by, lease.guest) == (&other.by, other.guest))
@@ -171,9 +182,11 @@ impl CommandContext<'_> {
         } else {
             format!("{} ended it", requester.by)
         };
+
         let ended = describe_pause(host, pause, requester.by);
         let mut accepted = Accepted::saying(text!(REPLIES, "others/end", leases = ended));
         accepted.entries = record.end_pauses(host, &why, |other| other == pause);
+
         let is_set_aside = record.drained().is_some() || record.manual_shutdown().is_some();
         if let Some(earlier) = self.pause_replaced_by(host, pause) {
             let sentence =
@@ -182,6 +195,7 @@ impl CommandContext<'_> {
         } else if !is_set_aside && self.standing_pauses(host).all(|other| other == pause) {
             accepted.sentences.push(text!(REPLIES, "release/pause", host));
         }
+
         // A later `spot down` of another user would have ended the same leases.
         let later_down = self
             .standing_pauses(host)

@@ -10,14 +10,14 @@ use super::*;
 use crate::journal::{HistoryFilter, Journal};
 
 /// A backend that records its requests, next to a slow disk.
-struct Beside {
+struct SlowDiskBackend {
     disk_takes: Duration,
     looked: Moment,
     written: Journal,
     asked: RefCell<Vec<String>>,
 }
 
-impl Backend for Beside {
+impl Backend for SlowDiskBackend {
     /// No time has passed before the first write.
     fn now(&self) -> Moment {
         if self.written.history(&HistoryFilter::default()).unwrap().is_empty() {
@@ -53,13 +53,15 @@ async fn sent(disk_takes: u64) -> (Vec<String>, Vec<String>) {
     let path = folder.path().join("spot.sqlite");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
     let (looked, cleared) = spot_gate::test_support::cleared();
-    let backend = Beside {
+    let backend = SlowDiskBackend {
         disk_takes: Duration::from_secs(disk_takes),
         looked,
         written: Journal::read_only(&path).unwrap(),
         asked: RefCell::default(),
     };
+
     send_cleared(cleared, &BTreeMap::new(), &mut store, &backend).await.unwrap();
+
     let kept = backend.written.history(&HistoryFilter::default()).unwrap();
     let journaled = kept.iter().map(|kept| kept.entry.to_string()).collect();
     (backend.asked.into_inner(), journaled)

@@ -36,6 +36,7 @@ impl Journal {
         let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
         let kinds: String = filter.kinds.iter().map(|kind| format!(" {kind} ")).collect();
         let operation = filter.operation.and_then(|id| i64::try_from(id).ok());
+
         let rows: Vec<EntryRow> = self.rows(
             "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
              WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4

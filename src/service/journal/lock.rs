@@ -50,11 +50,13 @@ pub(super) fn lock(path: &Path) -> Result<File, JournalError> {
         .truncate(false)
         .open(&lock_path)
         .map_err(|fault| JournalError::unwritable(&place, &fault))?;
+
     match file.try_lock() {
         Ok(()) => {}
         Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut file)),
         Err(TryLockError::Error(fault)) => return Err(JournalError::unwritable(&place, &fault)),
     }
+
     let write = |file: &mut File| -> std::io::Result<()> {
         file.set_len(0)?;
         file.seek(SeekFrom::Start(0))?;

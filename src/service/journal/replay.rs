@@ -21,6 +21,7 @@ impl Journal {
                 Ok((row.get(0)?, row.get(1)?))
             })?;
         let last_legacy_seq = self.last_legacy_seq()?;
+
         for (seq, text) in snapshots {
             let read =
                 if seq < last_legacy_seq { legacy::snapshot(&text) } else { legacy::read(&text) };
@@ -44,10 +45,12 @@ impl Journal {
             [seq],
             |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
         )?;
+
         for (expected, (seq, at, text)) in (seq + 1..).zip(rows) {
             if seq != expected {
                 return Err(self.damaged(format!("entry {expected} is missing")));
             }
+
             let unreadable = |fault: serde_json::Error| {
                 let what = format!("entry {seq} cannot be read: {fault}");
                 // An unknown entry kind comes from a newer version.
@@ -65,6 +68,7 @@ impl Journal {
                 vec![entry]
             };
             let effects = serde_json::from_str::<StoredEffects>(&text).map_err(unreadable)?.effects;
+
             for entry in entries {
                 let applied = match &effects {
                     Some(effects) => ledger.write(at, &entry, effects),
@@ -77,6 +81,7 @@ impl Journal {
                 ledger = legacy::finish_conversion(ledger);
             }
         }
+
         Ok(if last_legacy_seq == i64::MAX { legacy::finish_conversion(ledger) } else { ledger })
     }
 }

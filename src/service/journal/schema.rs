@@ -29,6 +29,7 @@ impl Journal {
             Ok(())
         };
         configure().map_err(|fault| self.fault(fault))?;
+
         self.recognise()?;
         self.migrate()
     }
@@ -70,8 +71,9 @@ impl Journal {
             1 => self.keep_a_copy().and_then(|()| self.convert()),
             2..=8 => {
                 self.keep_a_copy()?;
-                let marked = self.connection.pragma_update(None, "user_version", SCHEMA);
-                marked.map_err(|fault| self.fault(fault))
+                self.connection
+                    .pragma_update(None, "user_version", SCHEMA)
+                    .map_err(|fault| self.fault(fault))
             }
             _ => Ok(()),
         }
@@ -81,22 +83,27 @@ impl Journal {
     /// replaced, because the owner has gone back to it and worked on.
     fn keep_a_copy(&self) -> Result<(), JournalError> {
         self.check_integrity()?;
+
         let journal = Path::new(&self.place);
         let folder = journal.with_file_name(BACKUP_FOLDER);
         let copy = folder.join(journal.file_name().unwrap_or_default());
         let unwritable = |fault| JournalError::unwritable(&folder.display().to_string(), &fault);
         fs::create_dir_all(&folder).map_err(unwritable)?;
+
         // SQLite fills an empty file, and includes what is still in the write-ahead log.
         let file = fs::File::create(&copy).map_err(unwritable)?;
         // The copy is as private as the journal.
         file.set_permissions(fs::Permissions::from_mode(0o600)).map_err(unwritable)?;
-        let copied = self.connection.execute("VACUUM INTO ?1", [copy.to_string_lossy()]);
-        copied.map_err(|fault| self.fault(fault))?;
+        self.connection
+            .execute("VACUUM INTO ?1", [copy.to_string_lossy()])
+            .map_err(|fault| self.fault(fault))?;
         file.sync_all().map_err(unwritable)?;
+
         let policy = journal.with_file_name("policies.json");
         if policy.exists() {
             fs::copy(&policy, folder.join("policies.json")).map_err(unwritable)?;
         }
+
         tracing::info!("the state of the older version is kept in {}", folder.display());
         Ok(())
     }
@@ -108,6 +115,7 @@ impl Journal {
         let text = serde_json::to_string(&ledger).expect("a ledger is always JSON");
         let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
         let last = self.number("SELECT coalesce(max(seq), 0) FROM entries")?;
+
         let write = || -> rusqlite::Result<()> {
             let transaction = self.connection.unchecked_transaction()?;
             transaction.execute_batch(CONVERTED_TABLE)?;
@@ -120,6 +128,7 @@ impl Journal {
             transaction.commit()
         };
         write().map_err(|fault| self.fault(fault))?;
+
         tracing::info!("{} was written by an earlier spot and is converted", self.place);
         Ok(())
     }

@@ -92,6 +92,7 @@ fn a_second_service_is_told_which_process_holds_the_journal() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let _first = Journal::open(&path, "home", "host1").unwrap();
+
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
     let me = std::process::id().to_string();
     assert!(matches!(&fault, JournalError::Locked { by: Some(pid), .. } if *pid == me));
@@ -103,13 +104,16 @@ fn a_reader_takes_no_lock_and_changes_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     assert!(matches!(Journal::read_only(&path), Err(JournalError::Absent { .. })));
+
     let mut store = Journal::open(&path, "home", "host1").unwrap();
     store.record(now(0), &[lease("host3")]).unwrap();
     let reader = Journal::read_only(&path).unwrap();
     assert_eq!(reader.cluster(), Some("home"));
     assert_eq!(reader.replay().unwrap(), *store.ledger());
+
     store.record(now(1), &[lease("host2")]).unwrap();
     assert_eq!(reader.replay().unwrap(), *store.ledger());
+
     drop(store);
     // The service has ended; its journal can still be read.
     let left = Journal::read_only(&path).unwrap().replay().unwrap();
@@ -122,6 +126,7 @@ fn a_journal_of_a_newer_version_is_refused() {
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
     Connection::open(&path).unwrap().pragma_update(None, "user_version", 10).unwrap();
+
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
     assert!(fault.to_string().contains("was written by a newer spot (schema 10"), "{fault}");
 }
@@ -136,6 +141,7 @@ fn an_entry_of_a_newer_version_is_not_damage() {
     drop(store);
     let newer = r#"UPDATE entries SET entry = '{"entry":"host_sings"}'; DELETE FROM snapshots"#;
     Connection::open(&path).unwrap().execute_batch(newer).unwrap();
+
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
     assert!(matches!(fault, JournalError::Newer { .. }), "{fault}");
 }
@@ -147,6 +153,7 @@ fn a_file_that_is_not_a_journal_is_left_unchanged() {
     fs::write(&text, "buy milk ".repeat(100)).unwrap();
     let other = folder.path().join("other.db");
     Connection::open(&other).unwrap().execute_batch("CREATE TABLE milk (litres)").unwrap();
+
     for path in [&text, &other] {
         let before = fs::read(path).unwrap();
         let fault = Journal::open(path, "home", "host1").map(|_| ()).unwrap_err();
@@ -165,12 +172,14 @@ fn a_full_disk_is_reported_and_leaves_no_partial_write() {
     let limit = |store: &JournalStore, pages: i64| {
         store.journal.connection.pragma_update(None, "max_page_count", pages).unwrap();
     };
+
     limit(&store, pages);
     let many: Vec<Entry> = (0..200).map(|n| lease(&format!("host{n}"))).collect();
     let fault = store.record(now(1), &many).unwrap_err();
     assert!(matches!(fault, JournalError::Full { .. }), "{fault:?}");
     assert_eq!(fault.remedy(), "free some space; a running spot continues by itself");
     assert_eq!(*store.ledger(), before);
+
     // There is room again: the next write reads the ledger from disk and continues.
     limit(&store, pages + 1000);
     store.record(now(2), &many).unwrap();
@@ -212,6 +221,7 @@ fn only_entries_of_earlier_versions_are_judged_again() {
         store.journal.connection.execute(&update, []).unwrap();
         store.journal.replay().unwrap().host(&host).manual_shutdown().is_some()
     };
+
     assert!(paused_after("entry"));
     // As if a version with other rules had written it.
     assert!(!paused_after("json_set(entry, '$.effects', json('[]'))"));
@@ -229,8 +239,10 @@ fn a_snapshot_plus_later_entries_equals_a_full_replay() {
             ledgers.push((store.last_seq().unwrap(), store.ledger().clone()));
         }
     }
+
     let whole = store.journal.replay().unwrap();
     assert_eq!(whole, *store.ledger());
+
     for (seq, ledger) in ledgers {
         store.journal.connection.execute("DELETE FROM snapshots", []).unwrap();
         store.journal.snapshot(seq, now(99).civil, &ledger).unwrap();
@@ -272,6 +284,7 @@ fn only_old_entries_beyond_the_minimum_are_deleted() {
     let count =
         |store: &JournalStore| store.journal.number("SELECT count(*) FROM entries").unwrap();
     assert_eq!(count(&store), 60_000, "many, but young");
+
     let old = now(0).plus(KEEP_FOR * 2);
     store.record(old, &(0..1_000).map(frozen).collect::<Vec<_>>()).unwrap();
     assert_eq!(count(&store), 50_000);
@@ -295,22 +308,27 @@ fn the_history_names_the_subject_of_an_answer() {
         let kept = store.journal.history(&filter).unwrap();
         kept.into_iter().map(|kept| kept.kind).collect::<Vec<_>>().join(" ")
     };
+
     assert_eq!(
         of("host3", None),
         "lease_granted begun progress progress host_came progress lease_ended"
     );
     assert_eq!(of("host3", Some(2)), "progress lease_ended");
     assert_eq!(of("host2", None), "frozen thawed");
+
     let late = HistoryFilter { since: Some(now(6).civil), ..HistoryFilter::default() };
     assert!(store.journal.history(&late).unwrap().is_empty());
+
     let all = store.journal.history(&HistoryFilter::default()).unwrap();
     let some =
         HistoryFilter { before: Some(all[3].seq), limit: Some(2), ..HistoryFilter::default() };
     assert_eq!(store.journal.history(&some).unwrap(), all[1..3]);
+
     use spot_messages::EntryKind::{Begun, HostCame};
     let kinds = HistoryFilter { kinds: &[Begun, HostCame], ..HistoryFilter::default() };
     let kinds = store.journal.history(&kinds).unwrap();
     assert_eq!(kinds.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(), ["begun", "host_came"]);
+
     let begun = all.iter().find_map(|kept| match kept.entry {
         Entry::Begun { id, .. } => Some(id),
         _ => None,
@@ -340,6 +358,7 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
         .query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))
         .unwrap();
     assert_eq!(emptied, 0);
+
     let mut lengths = vec![0];
     for round in 0..2 {
         for note in story(round) {
@@ -347,6 +366,7 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
             lengths.push(entries(&store.journal).len());
         }
     }
+
     let all = entries(&store.journal);
     let database = fs::read(&path).unwrap();
     let log = fs::read(folder.path().join("journal.db-wal")).unwrap();
@@ -356,6 +376,7 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
         let begins = HEADER + frame * FRAME;
         [begins + 7, begins + 24 + 1000, begins + FRAME - 1]
     });
+
     let mut seen = std::collections::BTreeSet::new();
     for length in whole.chain(torn).chain([0, HEADER - 1]) {
         let after = tempfile::tempdir().unwrap();
@@ -369,6 +390,7 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
         assert!(lengths.contains(&left.len()), "cut at {length}: half a note");
         seen.insert(left.len());
     }
+
     assert_eq!(seen.into_iter().collect::<Vec<_>>(), lengths, "every prefix was tried");
 }
 
@@ -405,6 +427,7 @@ fn released(last: i64) -> (tempfile::TempDir, Ledger) {
         cut.execute(&format!("DELETE FROM {table} WHERE seq > ?1"), [last]).unwrap();
     }
     drop(cut);
+
     // A reader changes nothing and gets the same ledger.
     let looked = Journal::read_only(&path).unwrap().replay().unwrap();
     let store = Journal::open(&path, "home", "host1").unwrap();
@@ -437,16 +460,19 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("journal-7", 7, 1765),
         ("journal-8", 8, 1721),
     ];
+
     for (name, old, entries) in journals {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal.db");
         let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(name);
         std::fs::write(&path, std::fs::read(released.join("journal.db")).unwrap()).unwrap();
         std::fs::write(folder.path().join("policies.json"), "{}").unwrap();
+
         // The second start must not replace the copy by the converted journal.
         for _ in 0..2 {
             drop(Journal::open(&path, "home", "host1").unwrap());
         }
+
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
         assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 9));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
@@ -459,8 +485,10 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
 
 #[test]
 fn a_journal_of_schema_1_is_converted_completely() {
-    let (host2, host3) = (HostName::from("host2"), HostName::from("host3"));
+    let host2 = HostName::from("host2");
+    let host3 = HostName::from("host3");
     let (folder, ledger) = released(i64::MAX);
+
     let lease = &ledger.host(&host3).leases[0];
     let until = lease.until.map(|until| until.to_string());
     assert_eq!((lease.by.as_str(), lease.because.as_deref()), ("root", Some("a lease that lasts")));

@@ -14,7 +14,10 @@ impl JournalStore {
     pub fn save_timers(&mut self, json: &str) -> Result<(), JournalError> {
         self.refresh()?;
         let sql = "INSERT OR REPLACE INTO timers (rowid, json) VALUES (1, ?1)";
-        let written = self.journal.connection.execute(sql, [json]);
-        written.map(drop).map_err(|fault| self.journal.fault(fault))
+        self.journal
+            .connection
+            .execute(sql, [json])
+            .map(drop)
+            .map_err(|fault| self.journal.fault(fault))
     }
 }

@@ -60,11 +60,13 @@ fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool
     if cause.severity == Severity::Remark {
         return false;
     }
+
     let stops_everything = cause.code.blocks_all() || matches!(cause.code, NoQuorum | Trouble);
     let same_host = cause.host.is_some() && cause.host == symptom.host;
     let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
     // An owner who has accepted that a host is down is still notified of its guests and backups.
     let host_is_reported_down = host_is_down && !cause.accepted;
+
     match &symptom.code {
         HostNotReady => {
             let plug_is_off = same_host && cause.code == PlugOff;

@@ -88,12 +88,14 @@ impl SymptomCounts {
             lost.earlier = lost.length;
             return false;
         }
+
         lost.counted_until = Some(now);
         let Some(previous_turn) = previous_turn else {
             // A new delay begins with this turn.
             lost.earlier = lost.length;
             return false;
         };
+
         let today = zone.to_datetime(now).date();
         if lost.day != today {
             lost.day = today;
@@ -104,6 +106,7 @@ impl SymptomCounts {
         if lost.length <= LOST_A_DAY {
             return false;
         }
+
         let days_in_a_row = count_day(&mut self.lost_days, host, today);
         // If more than the hour was lost before the current delay began, another delay is to
         // blame: a punctual sleep in the evening is not reported for the hours of the morning.
@@ -124,6 +127,7 @@ impl SymptomCounts {
         ledger: &Ledger,
     ) -> Vec<(&'a str, Vmid)> {
         self.unused_wakes.retain(|name, _| status.doors.iter().any(|door| door.name == *name));
+
         let mut doors = Vec::new();
         for door in &status.doors {
             let Some(guest) = door.guest else { continue };
@@ -154,6 +158,7 @@ impl SymptomCounts {
             }
             return None;
         };
+
         let began = wake.began;
         if door.state == DoorState::Open {
             let opened = match wake.phase {
@@ -166,6 +171,7 @@ impl SymptomCounts {
             }
             return None;
         }
+
         if guest_is_running {
             return None;
         }

@@ -18,13 +18,17 @@ pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
 /// The newest listed fault of a host. Faults of the whole cluster, such as a lost quorum, do not
 /// count, even if they name this host.
 pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
-    let faults = status.problems.iter().filter(|problem| {
-        problem.fault
-            && problem.host.as_ref() == Some(&host.name)
-            && problem.kind != AlertKind::Quorum
-            && !problem.code.stops_all_power_offs()
-    });
-    faults.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
+    status
+        .problems
+        .iter()
+        .filter(|problem| {
+            problem.fault
+                && problem.host.as_ref() == Some(&host.name)
+                && problem.kind != AlertKind::Quorum
+                && !problem.code.stops_all_power_offs()
+        })
+        .max_by_key(|fault| fault.since)
+        .map(|fault| fault.sentence.clone())
 }
 
 /// A host that is not known to be on or off on purpose never counts as fine.
@@ -33,10 +37,11 @@ fn state_fault(host: &HostView) -> Option<String> {
         StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
         StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
         // A lost host that is being woken shows as starting.
-        _ => {
-            let lost = host.holds.iter().find(|block| block.code == BlockCode::HostMissing);
-            lost.map(|block| block.sentence.clone())
-        }
+        _ => host
+            .holds
+            .iter()
+            .find(|block| block.code == BlockCode::HostMissing)
+            .map(|block| block.sentence.clone()),
     }
 }
 
@@ -45,10 +50,12 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     if guest.status == RunCode::Running {
         return None;
     }
+
     let vmid = guest.vmid;
     if let Some(cause) = warning_about(guest, status) {
         return Some(cause);
     }
+
     let is_listed = status.problems.iter().any(|problem| {
         problem.guest == Some(vmid)
             && problem.code == BlockCode::GuestWaits
@@ -58,6 +65,7 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     if has_died || is_listed {
         return Some(format!("guest {vmid} should run, but does not"));
     }
+
     let host = status.hosts.iter().find(|host| host.name == guest.host)?;
     let is_left_off = guest.left_off.is_some() && guest.asked.is_none();
     if is_left_off || symptoms::is_ready(host) {

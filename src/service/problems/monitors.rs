@@ -41,7 +41,8 @@ fn of_guest<'p>(name: &str, published: &'p Published) -> MonitorAnswer<'p> {
     let status = &published.status;
     let guests = || status.guests.iter().chain(&published.stopped);
     let runs = |guest: &&GuestView| guest.status == RunCode::Running;
-    let mut named = Vec::from_iter(guests().filter(|guest| guest.vmid.to_string() == name));
+
+    let mut named: Vec<_> = guests().filter(|guest| guest.vmid.to_string() == name).collect();
     if named.is_empty() {
         named.extend(guests().filter(|guest| guest.name.as_deref() == Some(name)));
     }
@@ -49,7 +50,8 @@ fn of_guest<'p>(name: &str, published: &'p Published) -> MonitorAnswer<'p> {
         named.retain(runs);
     }
     let Some(&first) = named.first() else { return MonitorAnswer::NoSuchName };
-    let faults = Vec::from_iter(named.iter().filter_map(|guest| guest_fault(guest, status)));
+
+    let faults: Vec<_> = named.iter().filter_map(|guest| guest_fault(guest, status)).collect();
     if !faults.is_empty() {
         MonitorAnswer::Faults(faults)
     } else if runs(&first) {

@@ -39,6 +39,7 @@ impl PlannedReboots {
             }
         }
         back_by.retain(|_, by| now < *by);
+
         let can_wait = !back_by.is_empty() && quorum_can_wait(&back_by, seen, ledger);
         let quorum_back_by = if can_wait { back_by.values().max().copied() } else { None };
         PlannedReboots { back_by, quorum_back_by }
@@ -61,12 +62,18 @@ fn quorum_can_wait(
     seen: &Observation,
     ledger: &Ledger,
 ) -> bool {
-    let mut others = seen.guests.values().filter(|guest| !rebooting.contains_key(&guest.host));
-    if others.any(|guest| guest.ha.as_deref().is_some_and(|state| state != "ignored")) {
+    let has_ha_guests_elsewhere = seen
+        .guests
+        .values()
+        .filter(|guest| !rebooting.contains_key(&guest.host))
+        .any(|guest| guest.ha.as_deref().is_some_and(|state| state != "ignored"));
+    if has_ha_guests_elsewhere {
         return false;
     }
+
     let mut members = seen.members();
     members.extend(rebooting.keys().cloned());
-    let count = ledger.vote_count(&members, CountQDevice::IfVoting);
-    count.is_some_and(|count| count.present >= count.needed)
+    ledger
+        .vote_count(&members, CountQDevice::IfVoting)
+        .is_some_and(|count| count.present >= count.needed)
 }

@@ -37,6 +37,7 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
         || guest_of(problem, &status.guests).is_some_and(|guest| guest.status == RunCode::Running);
     let is_closed = || door_of(problem, status).is_some_and(|door| door.state != DoorState::Open);
     let guest_waits = problem.code == BlockCode::GuestWaits;
+
     let proof = match problem.code.definition().proof {
         Proof::CardWorks if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
         // If the guest already runs, or the door is already open, while the problem is found,
@@ -48,6 +49,7 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
         Proof::DoorListens if refuses_its_guest(problem, status) => Proof::GuestRuns,
         proof => proof,
     };
+
     let delays_sleep = should_be_off && (problem.code.keeps_on() || guest_waits);
     match proof {
         Proof::NotFound | Proof::HostSeen if delays_sleep => Proof::HostOff,
@@ -71,9 +73,11 @@ pub(super) fn ending(
         problem.guest
     };
     let guest = status.guests.iter().chain(stopped).find(|guest| Some(guest.vmid) == vmid);
+
     if problem.fault && host.is_some_and(|host| host.state.is_in_transition()) {
         return None;
     }
+
     // If the host is no longer checked for this, the problem has disappeared without being mended.
     let is_unchecked = match problem.code {
         BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
@@ -84,6 +88,7 @@ pub(super) fn ending(
     if is_unchecked {
         return Some(Ending::Dropped);
     }
+
     let is_removed =
         (problem.host.is_some() && host.is_none()) || (vmid.is_some() && guest.is_none());
     let was_never_raised = problem.raised.is_none();
@@ -125,6 +130,7 @@ fn verdict(
     let is_in = |state| host.is_some_and(|host| host.state == state);
     let is_set_aside = host.is_some_and(is_set_aside);
     let is_long_past = last_found + EVENT_RETENTION <= status.at;
+
     match proof {
         // The announced wake has come or was called off. Neither calls for an all-clear.
         Proof::NotFound if problem.code == BlockCode::BackupWake => {
@@ -204,8 +210,8 @@ fn card_verdict(host: Option<&HostView>, status: &Status) -> Verdict {
 /// Between two attempts no host is being woken, but the cluster still needs one. So the votes
 /// suffice only once the host is no longer wanted for a rescue.
 fn votes_verdict(host: Option<&HostView>) -> Verdict {
-    let mut reasons = host.iter().flat_map(|host| &host.reasons);
-    let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
+    let suffice =
+        host.iter().flat_map(|host| &host.reasons).all(|reason| reason.code != ReasonCode::Rescue);
     let is_on = host.is_some_and(|host| host.state == StateCode::On);
     let is_retried = host.is_some_and(|host| host.state.is_in_transition());
     // If another host has brought the votes, there is no all-clear about this one.
@@ -219,6 +225,7 @@ fn guest_verdict(problem: &Problem, host: Option<&HostView>, guest: Option<&Gues
         let is_dropped = guest.is_some_and(|guest| has_run_since(guest, problem.since));
         return Verdict { is_solved: false, is_dropped };
     }
+
     let was_left_off_since = guest.and_then(|guest| guest.left_off) > Some(problem.since);
     Verdict {
         is_solved: guest.is_some_and(|guest| guest.status == RunCode::Running),
@@ -241,10 +248,12 @@ pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
         (BlockCode::NoBackupJob, Question::BackupJobs),
         (BlockCode::StorageUndeclared, Question::Storages),
     ];
-    let unanswered = sources.into_iter().filter(|(_, question)| seen.gap(question).is_some());
-    // The storages of a standalone host that is off are not needed for its backups.
-    unanswered
+
+    sources
+        .into_iter()
+        .filter(|(_, question)| seen.gap(question).is_some())
         .map(|(code, _)| code)
+        // The storages of a standalone host that is off are not needed for its backups.
         .filter(|code| *code != BlockCode::BackupMissed || !seen.standalone_is_off())
         .collect()
 }

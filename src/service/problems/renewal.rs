@@ -30,21 +30,25 @@ impl ReportedCauses {
         if !matches!(problem.code, BlockCode::StaysOn | BlockCode::StaysOnDaily) {
             return false;
         }
+
         let remedy = problem.remedy.to_string();
         if problem.raised.is_none() {
             self.remedies = vec![remedy];
             return false;
         }
+
         let unreported = self.unreported.take();
         if self.remedies.contains(&remedy) || self.remedies.len() >= CAUSES_AT_MOST {
             return false;
         }
+
         let is_steady = unreported.as_ref().is_some_and(|(last, _)| *last == remedy);
         let since = unreported.map_or(now, |(_, since)| since);
         if !is_steady || now < since + NEW_CAUSE_LASTS {
             self.unreported = Some((remedy, since));
             return false;
         }
+
         self.remedies.push(remedy);
         true
     }

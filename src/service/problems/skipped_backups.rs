@@ -28,6 +28,7 @@ pub(super) fn intended(ledger: &Ledger, earlier: &[AlertKey], now: Timestamp) ->
                 part: Some(job.clone()),
             })
     });
+
     let has_ended = |key: &&AlertKey| {
         let result = key.part.as_ref().and_then(|job| ledger.backups.results.get(job));
         result.zip(key.host.as_deref()).is_some_and(|(result, host)| {

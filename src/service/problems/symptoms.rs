@@ -44,8 +44,13 @@ impl Outcomes<'_> {
             found.extend(self.stuck_backup(host));
             found.extend(self.kept_on_by_idle_guest(host, counts));
         }
-        let missing = self.plan.reports.missing_guests.iter();
-        found.extend(missing.filter_map(|(guest, host)| self.guest_down(*guest, host)));
+        found.extend(
+            self.plan
+                .reports
+                .missing_guests
+                .iter()
+                .filter_map(|(guest, host)| self.guest_down(*guest, host)),
+        );
         for (door, guest) in counts.doors_woken_in_vain(self.status, self.ledger) {
             found.extend(self.alert(blocked!("door_unused", door, guest), None));
         }
@@ -57,6 +62,7 @@ impl Outcomes<'_> {
         if !is_awaited || host.state == StateCode::ShuttingDown || is_off_by_choice(host) {
             return None;
         }
+
         let block = host.holds.iter().rfind(|block| block.guest.is_none() && block.part.is_none());
         let alert =
             self.alert(blocked!("host_not_ready", host = host.name, cause = quoted(block)), block)?;
@@ -73,6 +79,7 @@ impl Outcomes<'_> {
         if is_reported || is_copy || view.draining || host_is_kept_off {
             return None;
         }
+
         let block = blocks().next_back();
         self.alert(blocked!("guest_waits/down", guest, host, cause = quoted(block)), block)
     }
@@ -93,11 +100,17 @@ impl Outcomes<'_> {
         if !is_wasted {
             return Vec::new();
         }
-        let block = self.plan.block_against_sleep(host).or(stuck);
-        let block = block.or(self.plan.carried_over.objections.of(host)).map(BlockView::from);
+
+        let block = self
+            .plan
+            .block_against_sleep(host)
+            .or(stuck)
+            .or(self.plan.carried_over.objections.of(host))
+            .map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
         let block = block.as_ref().or(view.holds.iter().find(|block| block.code.keeps_on()));
         let cause = quoted(block);
+
         let mut symptoms = vec![blocked!("stays_on", host, cause)];
         if is_daily {
             symptoms.push(blocked!("stays_on_daily", host, cause));
@@ -137,6 +150,7 @@ impl Outcomes<'_> {
         if !view.switchable() || is_kept_on_by_policy(view, self.status) {
             return None;
         }
+
         let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let is_daily = counts.is_kept_on_daily(host, zone.to_datetime(self.status.at).date());
         let came_up = self.ledger.host(host).came_up?;
@@ -195,17 +209,22 @@ pub(super) fn is_ready(host: &HostView) -> bool {
 
 /// Whether the owner has said that this host does not sleep as things are.
 pub(super) fn is_kept_on_by_policy(host: &HostView, status: &Status) -> bool {
-    let mut guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
     host.always_on()
-        || guests.any(|guest| keeps_awake(guest, host, status))
+        || status
+            .guests
+            .iter()
+            .any(|guest| host.guests.contains(&guest.vmid) && keeps_awake(guest, host, status))
         || host.holds.iter().any(|block| block.code.has(Flag::IntendedOn))
 }
 
 /// Whether `otherwise: keep-awake` applies to a guest, because no other host of its rule takes it.
 fn keeps_awake(guest: &GuestView, host: &HostView, status: &Status) -> bool {
     let Some(rule) = &guest.rule else { return false };
-    let mut others = status.hosts.iter().filter(|other| other.name != host.name);
-    let can_leave = others.any(|other| is_ready(other) && rule.prefer.contains(&other.name))
+    let can_leave = status
+        .hosts
+        .iter()
+        .filter(|other| other.name != host.name)
+        .any(|other| is_ready(other) && rule.prefer.contains(&other.name))
         && host.holds.iter().all(|block| block.guest != Some(guest.vmid));
     rule.otherwise == OtherwiseCode::KeepAwake && !can_leave
 }

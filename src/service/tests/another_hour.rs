@@ -31,9 +31,11 @@ async fn a_link_gives_an_hour_from_the_announced_end_and_works_once_across_resta
     let mut home = Fixture::started(Mode::Act).await;
     let goes_off = start().civil + HOUR / 2;
     home.ask(make(Some(goes_off))).await;
+
     let mut home = restarted(home, Mode::Act).await;
     assert_eq!(refusal(&mut home).await, None);
     assert_eq!(home.host3().leases[0].until, Some(goes_off + HOUR));
+
     let mut home = restarted(home, Mode::Act).await;
     assert!(refusal(&mut home).await.unwrap().contains("has been used"));
     assert_eq!(home.holders(), ["link"]);
@@ -67,6 +69,7 @@ async fn a_link_overrides_nobody_and_is_not_used_up_by_a_refusal() {
         home.ask(begin).await;
         assert!(refusal(&mut home).await.is_some_and(|why| why.contains(expected)), "{expected}");
         assert_eq!(home.holders(), [""; 0]);
+
         home.ask(end).await;
         assert_eq!(refusal(&mut home).await, None, "{expected}");
     }

@@ -17,6 +17,7 @@ async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
     home.service.set_doors(&[("films".to_owned(), door)].into());
     let orders = home.service.arp_proxy_orders();
     home.turn().await;
+
     // The wake of this host cannot be journaled, after the doors have been decided.
     home.happened(&[lease(&"host2".into(), "anna")]);
     for (is_writable, duty) in [(false, None), (true, Some(Duty::Proxy))] {
@@ -24,6 +25,7 @@ async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
         home.turn().await;
         assert_eq!(orders.borrow().get("films").map(|order| order.duty), duty);
     }
+
     // A refused command leaves the following turns nothing to write.
     home.service.store.journal().writable(false);
     home.ask(up("host3")).await;

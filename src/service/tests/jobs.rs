@@ -12,6 +12,7 @@ async fn a_lease_lasts_while_it_is_extended_and_is_taken_again_if_it_only_ran_ou
     let hosts = vec!["host3".into()];
     home.ask(job(JobStep::Lease { hosts, guest: None, because: None, alone: false })).await;
     let since = home.host3().leases[0].since;
+
     for _ in 0..6 {
         home.later(20 * 60).await;
         home.ask(job(JobStep::Extend)).await;
@@ -20,8 +21,10 @@ async fn a_lease_lasts_while_it_is_extended_and_is_taken_again_if_it_only_ran_ou
     assert_eq!(home.host3().leases[0].since, since);
     let now = home.service.backend.now().civil;
     assert!(home.service.store.ledger().claims.any_in_force(&"host3".into(), now, &[]));
+
     home.later(60).await;
     assert_eq!(home.holders(), [""; 0]);
+
     home.ask(job(JobStep::Extend)).await;
     assert_eq!(home.holders(), ["anna (job 7)"]);
 
@@ -42,6 +45,7 @@ async fn a_job_learns_that_one_of_its_leases_was_ended() {
     let lease = JobStep::Lease { hosts, guest: None, because: None, alone: false };
     let both = ids(home.ask(job(lease)).await);
     assert_eq!(ids(home.ask(job(JobStep::Extend)).await), both);
+
     home.ask_as(down("host3"), true).await;
     assert_eq!(ids(home.ask(job(JobStep::Extend)).await), both[..1]);
 }
@@ -120,6 +124,7 @@ async fn a_job_keeps_its_lease_during_a_reboot_and_ends_it_without_a_notificatio
     home.host3_shuts_down();
     let (reply, _) = home.ask(job(JobStep::Extend)).await;
     assert!(matches!(&reply, CommandReply::Accepted { follow, .. } if follow.len() == 1));
+
     home.ask(job(JobStep::End)).await;
     assert_eq!(home.holders(), [""; 0]);
     assert_eq!(home.notifications().await, [""; 0]);
@@ -142,6 +147,7 @@ async fn a_second_attempt_ends_the_lease_of_a_job_that_a_restart_has_killed() {
             home.ask(job(JobStep::Extend)).await;
         }
         home.later(60).await;
+
         home.ask(Command::Job { number: 8, step: lease_of_host3() }).await;
         home.ask_as(drain("host3"), true).await;
         let check = Command::Job { number: 8, step: JobStep::CheckReboot("host3".into()) };
@@ -181,6 +187,7 @@ async fn undoing_a_down_restores_the_lease_of_a_job_only_while_it_runs() {
         if has_ended {
             home.ask(job(JobStep::End)).await;
         }
+
         let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
         assert!(reply.starts_with("taken"), "{reply}");
         assert_eq!(home.holders(), expected);

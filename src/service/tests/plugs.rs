@@ -24,10 +24,12 @@ async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Fixture {
         by_configured_votes: false,
     };
     let answered = answer.map(|answer| OperationEvent::Answered { request_id: 1, answer });
+
     home.happened(&[Entry::Begun { id: 1, purpose: Move::Wake(host), because: String::new() }]);
     for event in [intended].into_iter().chain(answered) {
         home.happened(&[Entry::Progress { id: 1, event }]);
     }
+
     home.service.backend.pass(seconds);
     home.service.schedule_plug_restores(&Observation::blank(now), &mut turn::TurnResult::default());
     home
@@ -51,13 +53,16 @@ async fn power_returns_after_15_seconds_whatever_falls_into_them() {
             "host joins" => drop(home.service.backend.members.borrow_mut().insert("host3", true)),
             _ => {}
         }
+
         home.service.backend.pass(14);
         let report = home.service.turn(Inbox::default()).await;
         assert_eq!(switched_on(&home.service.backend), 0, "{mishap}");
         assert!(report.revisit.monotonic <= Duration::from_secs(15), "{mishap}");
+
         home.later(1).await;
         home.later(60).await;
         assert_eq!(switched_on(&home.service.backend), 1, "{mishap}");
+
         home.service.store.journal().writable(true);
         home.service.backend.ahead.set(0);
         home.later(30).await;
@@ -68,10 +73,10 @@ async fn power_returns_after_15_seconds_whatever_falls_into_them() {
 #[tokio::test]
 async fn power_returns_before_an_orderly_stop_ends() {
     let home = cut(None).await;
-    let asks = mpsc::channel(1);
+    let commands = mpsc::channel(1);
     let policies = mpsc::channel(1);
     let (backend, store) =
-        home.service.run(InboxReceivers::new(asks.1, policies.1), async {}).await;
+        home.service.run(InboxReceivers::new(commands.1, policies.1), async {}).await;
     assert_eq!(switched_on(&backend), 1);
     assert!(store.ledger().cut_plugs.is_empty());
 }

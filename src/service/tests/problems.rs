@@ -12,11 +12,13 @@ async fn a_door_that_cannot_listen_is_a_warning_after_ten_minutes_and_until_it_c
     let is_deaf = |problem: &Problem| problem.code == BlockCode::NotListening;
     let trouble = ServiceTrouble { sentence: "its port is taken".into(), remedy: "free it".into() };
     let fault = home.service.task_faults().report(Some("films"), trouble);
+
     for (seconds, is_listed) in [(0, false), (30, false), (600, true)] {
         home.later(seconds).await;
         assert_eq!(published.borrow().status.warnings().any(is_deaf), is_listed, "{seconds} s");
     }
     assert!(crate::problems::remembered(home.service.store().journal()).iter().any(is_deaf));
+
     drop(fault);
     home.later(30).await;
     assert!(published.borrow().status.solved.iter().any(is_deaf));
@@ -36,8 +38,10 @@ async fn repeated_crashes_are_a_fault_until_the_service_has_run_for_an_hour() {
             home.service = Service::new(backend, store.reopened().unwrap(), settings(Mode::Act));
             home.policy(POLICY, "abc").await;
         }
+
         home.later(3_500).await;
         assert_eq!(is_crashing(&home), is_fault);
+
         home.later(200).await;
         assert!(!is_crashing(&home));
     }

@@ -12,6 +12,7 @@ async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
         Fixture { service: Service::new(FakeCluster::new(), store, settings(Mode::Act)) };
     home.service.store.journal().writable(false);
     home.policy(POLICY, "abc").await;
+
     for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }] {
         let reply = reply_text(home.ask(command).await.0);
         assert!(reply.contains("make the state directory writable"), "{reply}");
@@ -25,6 +26,7 @@ async fn an_old_link_names_the_end_of_a_longer_lease_or_window() {
         let goes_off = Some(start().civil + Duration::from_mins(90));
         home.ask(Command::MakeLink { host: host.into(), goes_off, digest: "abc".into() }).await;
         home.ask(up("host3")).await;
+
         let reply = home.ask_by("link", Command::UseLink { digest: "abc".into() }, true).await;
         let expected = format!("and stays on until 2026-11-23T{end}:00Z");
         let reply = reply_text(reply.0);
@@ -47,6 +49,7 @@ async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
     let until = Some(since + Duration::from_hours(1));
     home.happened(&[Lease { origin, since, until, ..Lease::default() }.granted(&"host3".into())]);
     home.ask(up("host3")).await;
+
     let reply = reply_text(home.ask(down("host3")).await.0);
     assert!(reply.starts_with("taken"), "{reply}");
     let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
@@ -56,7 +59,8 @@ async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
 #[tokio::test]
 async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
     let mut home = Fixture::started(Mode::Act).await;
-    let (since, until) = (start().civil, Some(start().civil + Duration::from_hours(1)));
+    let since = start().civil;
+    let until = Some(since + Duration::from_hours(1));
     for (by, guest) in
         [("anna", Some(201)), ("anna", Some(202)), ("anna", None), ("ben", Some(201))]
     {
@@ -64,12 +68,14 @@ async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
             Lease { by: by.into(), guest: guest.map(Vmid), since, until, ..Lease::default() };
         home.happened(&[lease.granted(&"host3".into())]);
     }
+
     let command = Command::ReleaseGuest { guest: Vmid(201) };
     let seen = Observation::blank(start());
     let requester = crate::commands::Requester { by: "anna", confirmed: true };
     let accepted = home.service.context(&seen, start()).evaluate(&command, requester).unwrap();
     home.happened(&accepted.entries);
-    let left = Vec::from_iter(home.host3().leases.iter().map(|lease| (&*lease.by, lease.guest)));
+
+    let left: Vec<_> = home.host3().leases.iter().map(|lease| (&*lease.by, lease.guest)).collect();
     assert_eq!(left, [("anna", Some(Vmid(202))), ("anna", None), ("ben", Some(Vmid(201)))]);
     assert!(reply_text(home.ask(command).await.0).starts_with("refused: you have no request"));
 }
@@ -82,6 +88,7 @@ async fn the_log_names_the_end_of_an_earlier_lease_that_lasts_longer() {
     if let Command::Up { for_seconds, .. } = &mut shorter {
         *for_seconds = Some(3_600);
     }
+
     let (_, turn) = home.ask(shorter).await;
     let line = turn.entries[0].entry.to_string();
     assert!(line.ends_with("keeps it on until 2026-11-23T10:00:00Z"), "{line}");
@@ -100,8 +107,10 @@ async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
         home.policy(&format!("{POLICY}\n{rule}"), "def").await;
         let mut start = up("host3");
         if let Command::Up { hosts, guest, .. } = &mut start {
-            (*hosts, *guest) = (Vec::new(), Some(Vmid(200).into()));
+            hosts.clear();
+            *guest = Some(Vmid(200).into());
         }
+
         let reply = reply_text(home.ask(start).await.0);
         assert!(reply.starts_with("taken"), "{reply}");
         assert_eq!(reply.contains("keeps host3 on until you stop it"), is_said, "{reply}");
@@ -122,10 +131,12 @@ async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
     home.ask_by("bert", up("host3"), false).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.later(60).await;
+
     home.ask(down("host3").leaving_others().unwrap()).await;
     home.later(10).await;
     home.ask_as(down("host3"), true).await;
     assert!(home.holders().is_empty());
+
     home.ask(Command::Undo { host: "host3".into() }).await;
     assert!(home.holders() == ["bert"] && home.host3().pauses.is_empty());
 }
@@ -156,6 +167,7 @@ async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
     home.service.backend.guests.push((guest, running));
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.later(60).await;
+
     let request = Lease { by: "anna".into(), guest: Some(guest), ..Lease::default() };
     let started = Entry::GuestRunning {
         guest,
@@ -164,6 +176,7 @@ async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
         host: Some(host.clone()),
     };
     home.happened(&[request.granted(&host), started]);
+
     let mut ledger = home.ledger().clone();
     ledger.guests.get_mut(&guest).unwrap().started_on_request = true;
     let mut seen = home.service.backend.observe(&[]).await;

@@ -42,15 +42,18 @@ async fn undo_brings_back_the_lease_that_a_longer_one_replaced() {
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(up_for(1)).await;
     let before = home.host3().leases.clone();
+
     home.later(60).await;
     let reply = reply_text(home.ask(up_for(8)).await.0);
     assert!(
         reply.contains("this replaces your request for host3 until 2026-11-23T07:00:00Z"),
         "{reply}"
     );
+
     home.later(60).await;
     let reply = reply_text(home.ask(up_for(8)).await.0);
     assert!(!reply.contains("replaces"), "{reply}");
+
     home.ask(undo()).await;
     assert_eq!(home.host3().leases, before);
 }
@@ -62,6 +65,7 @@ async fn the_pauses_of_two_users_stand_side_by_side() {
     home.ask(down_for(5)).await;
     let before = home.host3().pauses.clone();
     assert_eq!(before.len(), 2);
+
     home.later(60).await;
     let reply = reply_text(home.ask(down_for(1)).await.0);
     assert!(reply.contains("this replaces your request to keep host3 off until"), "{reply}");
@@ -69,8 +73,10 @@ async fn the_pauses_of_two_users_stand_side_by_side() {
         reply.contains("bert's request to keep host3 off until 2026-12-07T06:00:00Z still"),
         "{reply}"
     );
+
     home.ask_as(undo(), true).await;
     assert_eq!(home.host3().pauses, before);
+
     home.later(6 * HOUR).await;
     assert_eq!(home.host3().pauses, before[..1]);
 }
@@ -81,6 +87,7 @@ async fn undo_of_a_down_brings_back_no_lease_against_a_later_down() {
     home.ask_as(down_for(2), true).await;
     home.later(60).await;
     home.ask_by("carl", down_for(1), false).await;
+
     let reply = reply_text(home.ask(undo()).await.0);
     assert!(reply.contains("does not come back, because carl's request"), "{reply}");
     assert!(home.holders().is_empty());
@@ -124,10 +131,12 @@ async fn a_double_click_ends_one_instruction() {
     let mut home = with_host3_on().await;
     home.ask_as(drain("host3"), true).await;
     let undrain = button(&mut home, Command::Release { host: "host3".into() }).await;
+
     for _ in 0..2 {
         let reply = reply_text(home.ask_as(undrain.clone(), true).await.0);
         assert!(reply.starts_with("taken"), "{reply}");
     }
+
     assert!(home.host3().drained().is_none());
     assert_eq!(home.holders(), ["bert"]);
 }
@@ -137,6 +146,7 @@ async fn an_old_page_ends_no_newer_instruction() {
     let mut home = with_host3_on().await;
     let end_lease = button(&mut home, Command::Release { host: "host3".into() }).await;
     home.ask_by("carl", up_for(3), false).await;
+
     let reply = reply_text(home.ask_as(end_lease, true).await.0);
     assert!(reply.starts_with("refused: nothing was done"), "{reply}");
     assert_eq!(home.holders(), ["bert", "carl"]);

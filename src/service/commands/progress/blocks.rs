@@ -19,8 +19,10 @@ const MAX_BLOCK_WAIT: Duration = Duration::from_secs(900);
 impl TurnSnapshot<'_> {
     /// Why a host that is on cannot be used, such as an API that does not answer.
     pub(super) fn not_ready(&self, host: &HostName) -> Option<&Blocked> {
-        let mut blocks = self.plan.blocked.iter();
-        blocks.find(|block| block.code == BlockCode::NotReady && block.host.as_ref() == Some(host))
+        self.plan
+            .blocked
+            .iter()
+            .find(|block| block.code == BlockCode::NotReady && block.host.as_ref() == Some(host))
     }
 
     /// The state of a `spot down` whose host has a reason to be on.
@@ -31,12 +33,14 @@ impl TurnSnapshot<'_> {
         if command.want != CommandWant::Down || !should_be_on {
             return None;
         }
+
         let newer_reason = desired.reasons.iter().find(|reason| reason.since > command.since);
         if let Some(by) = newer_reason.and_then(holder) {
             let sentence = format!("{by} has since switched {host} on");
             let cancelled = command.clone().with_state(self.now, CommandState::Cancelled, sentence);
             return Some(CommandView { remedy: text!(COMMANDS, "ended/down", host), ..cancelled });
         }
+
         let reason = desired.strongest()?;
         let until = desired.until();
         let why = match until {
@@ -71,8 +75,10 @@ impl TurnSnapshot<'_> {
 
     /// Whether the safety check has refused this very command.
     pub(super) fn was_declined(&self, command: &CommandView, block: &Blocked) -> bool {
-        let declined = self.ledger.host(&command.host).declined.as_ref();
-        declined
+        self.ledger
+            .host(&command.host)
+            .declined
+            .as_ref()
             .is_some_and(|declined| declined.code == block.code && declined.since >= command.since)
     }
 
@@ -110,13 +116,16 @@ impl TurnSnapshot<'_> {
         if let Some(block) = self.blocks_of(command).next() {
             return Some(block);
         }
+
         // A block of the whole cluster applies to this host too, unless packets are being sent to
         // it anyway. A doubtful clock delays no wake or start.
         if self.ledger.waking(&command.host).is_some() {
             return None;
         }
-        let mut blocks = self.plan.blocked.iter();
-        blocks.find(|block| block.code.blocks_all() && block.code != BlockCode::ClockUnsure)
+        self.plan
+            .blocked
+            .iter()
+            .find(|block| block.code.blocks_all() && block.code != BlockCode::ClockUnsure)
     }
 
     /// Whether the next step of a command is to drain or power off a host that is on.
@@ -131,6 +140,7 @@ impl TurnSnapshot<'_> {
         if self.was_declined(command, block) {
             return self.now;
         }
+
         // While it is unknown whether a QDevice votes, no host is woken for its votes. A shortage
         // of votes may therefore still pass.
         let votes_may_come = block.code == BlockCode::VotesShort && self.ledger.device.is_none();
@@ -142,6 +152,7 @@ impl TurnSnapshot<'_> {
             let is_stale = config.is_some_and(|config| config.asked.civil < command.since);
             return if is_stale { command.since + REREAD_TIMEOUT } else { command.since };
         }
+
         let blocked_since =
             self.ledger.blocked.get(&block.key()).map_or(self.now, |record| record.since);
         blocked_since.max(command.since) + STALL_TIMEOUT
@@ -173,6 +184,7 @@ impl TurnSnapshot<'_> {
         } else {
             CommandState::UnderWay
         };
+
         // Some sentences name the time themselves.
         let unnamed_end = until.filter(|until| !Text::from(why).names_time(*until));
         let sentence = match unnamed_end {

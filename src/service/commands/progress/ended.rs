@@ -13,10 +13,12 @@ impl TurnSnapshot<'_> {
         {
             return self.progress_of_stop(command, guest);
         }
+
         let proven_at = self.ledger.host(&command.host).proven_at;
         if command.want == CommandWant::TestWake && proven_at >= Some(command.since) {
             return self.result_of_test_wake(command);
         }
+
         let sentence = match self.entries.iter().rfind(|stored| ends(&stored.entry, &command)) {
             Some(stored) => stored.entry.to_string(),
             None => phrase!(COMMANDS, "ended"),
@@ -29,18 +31,23 @@ impl TurnSnapshot<'_> {
     fn result_of_test_wake(&self, command: CommandView) -> CommandView {
         let host = &command.host;
         let ways_that = |woke: bool| {
-            let attempts = self.ledger.host(host).ways.iter();
-            let of_test =
-                attempts.filter(|(_, attempt)| attempt.at >= command.since && attempt.woke == woke);
+            let of_test = self
+                .ledger
+                .host(host)
+                .ways
+                .iter()
+                .filter(|(_, attempt)| attempt.at >= command.since && attempt.woke == woke);
             list(of_test.map(|(way, _)| way))
         };
         let ways = ways_that(true);
         let failed = ways_that(false);
+
         if !failed.is_empty() {
             let (_, sentence, remedy) = remedied!(MACHINES, "tested/partly", host, ways, failed);
             let refused = command.with_state(self.now, CommandState::Refused, sentence);
             return CommandView { remedy, ..refused };
         }
+
         let ways = if ways.is_empty() { "packet" } else { &ways };
         let sentence = format!("{host} woke by {ways}: the test wake has passed");
         command.with_state(self.now, CommandState::Done, sentence)

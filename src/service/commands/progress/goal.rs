@@ -40,6 +40,7 @@ impl TurnSnapshot<'_> {
         if !seems_to_run || is_being_placed || self.ledger.is_stopping(vmid) {
             return None;
         }
+
         // A guest also seems to run during its backup, and while its start fails.
         let has_doubtful_start = self.seen.tasks.iter().any(|task| {
             task.guest == Some(vmid)
@@ -50,6 +51,7 @@ impl TurnSnapshot<'_> {
         if is_in_doubt && self.ledger.guest(vmid).runs().is_none() {
             return None;
         }
+
         Some(GoalReached { sentence: format!("guest {vmid} runs on {host}"), is_final: true })
     }
 
@@ -57,6 +59,7 @@ impl TurnSnapshot<'_> {
         if self.plan.state(host) != HostState::On || self.ledger.host(host).ready.is_none() {
             return None;
         }
+
         let guests: Vec<String> =
             self.running_guests(host).map(|guest| format!("guest {guest}")).collect();
         let sentence = if guests.is_empty() {
@@ -84,18 +87,22 @@ impl TurnSnapshot<'_> {
                 is_final: true,
             });
         }
+
         // Another host may first have to replace its votes.
         let is_needed_for_votes =
             self.blocks_of(command).any(|block| block.code == BlockCode::VotesShort);
         if !state.serves() || self.running_guests(host).next().is_some() || is_needed_for_votes {
             return None;
         }
+
         let sentence = format!("{host} runs no guests and stays on until spot undrain {host}");
         Some(GoalReached { sentence: self.with_remains(host, sentence), is_final: false })
     }
 
     fn running_guests(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
-        let guests = self.seen.guests_on(host);
-        guests.filter(|(_, guest)| !guest.template && guest.status.may_run()).map(|(vmid, _)| *vmid)
+        self.seen
+            .guests_on(host)
+            .filter(|(_, guest)| !guest.template && guest.status.may_run())
+            .map(|(vmid, _)| *vmid)
     }
 }

@@ -19,8 +19,11 @@ impl TurnSnapshot<'_> {
                 format!("stopped guest {vmid}")
             }
         });
-        let storages = self.served_storages(host).into_iter();
-        let storages = storages.map(|storage| format!("the server of storage {storage}"));
+        let storages = self
+            .served_storages(host)
+            .into_iter()
+            .map(|storage| format!("the server of storage {storage}"));
+
         let remains = list(guests.chain(self.replication_jobs(host)).chain(storages));
         if remains.is_empty() {
             sentence
@@ -36,19 +39,26 @@ impl TurnSnapshot<'_> {
             return Vec::new();
         };
         // PVE reverses a job when its guest migrates, so the job still concerns this host.
-        let jobs = replications.jobs.iter().filter(|job| job.from == *host || job.to == *host);
-        jobs.map(|job| format!("a replication job of guest {}", job.guest)).collect()
+        replications
+            .jobs
+            .iter()
+            .filter(|job| job.from == *host || job.to == *host)
+            .map(|job| format!("a replication job of guest {}", job.guest))
+            .collect()
     }
 
     /// The storages that `host` serves: those that the policy names, and those whose server in PVE
     /// is this host.
     fn served_storages(&self, host: &HostName) -> BTreeSet<&String> {
         let settings = self.policy.and_then(|policy| policy.host(host));
-        let declared = settings.into_iter().flat_map(|settings| &settings.serves);
-        let mut names = BTreeSet::from_iter(declared.filter_map(|served| match served {
-            Serves::Storage { name, .. } => Some(name),
-            Serves::Qnetd => None,
-        }));
+        let mut names: BTreeSet<_> = settings
+            .into_iter()
+            .flat_map(|settings| &settings.serves)
+            .filter_map(|served| match served {
+                Serves::Storage { name, .. } => Some(name),
+                Serves::Qnetd => None,
+            })
+            .collect();
         names.extend(configured_at(self.seen, host, &[]).into_iter().map(|(name, _)| name));
         names
     }

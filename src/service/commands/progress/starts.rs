@@ -26,6 +26,7 @@ impl TurnSnapshot<'_> {
         if command.want != CommandWant::Up || command.guest.is_some() {
             return false;
         }
+
         let host = &command.host;
         let ready = self.ledger.host(host).ready.unwrap_or(command.since);
         let pve_starts =
@@ -67,6 +68,7 @@ impl TurnSnapshot<'_> {
         if test.want != CommandWant::TestWake || test.state != CommandState::UnderWay {
             return None;
         }
+
         let host = &test.host;
         let record = self.ledger.host(host);
         let passed = record.proven_at.filter(|at| *at >= test.since)?;
@@ -80,6 +82,7 @@ impl TurnSnapshot<'_> {
         if !waits {
             return None;
         }
+
         let step = phrase!(COMMANDS, "step/guests", host);
         Some(test.clone().with_state(self.now, CommandState::UnderWay, step))
     }
@@ -95,8 +98,10 @@ impl TurnSnapshot<'_> {
     }
 
     fn not_running(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
-        let guests = self.seen.guests_on(host);
-        guests.filter(|(_, guest)| guest.status != RunState::Running).map(|(vmid, _)| *vmid)
+        self.seen
+            .guests_on(host)
+            .filter(|(_, guest)| guest.status != RunState::Running)
+            .map(|(vmid, _)| *vmid)
     }
 
     /// Whether `guest` can be expected to run on `host` soon.
@@ -107,6 +112,7 @@ impl TurnSnapshot<'_> {
             return self.is_planned(guest, host)
                 || (record.should_run() && status == Some(&RunState::Unknown));
         };
+
         let since =
             self.ledger.blocked.get(&block.key()).map_or(self.now, |recorded| recorded.since);
         let since = self.ledger.host(host).ready.map_or(since, |ready| ready.max(since));

@@ -27,6 +27,7 @@ impl TurnSnapshot<'_> {
         if let Some(run) = &self.ledger.host(host).hooks.running {
             return format!("hook {} of {host} runs", run.hook);
         }
+
         let not_ready = format!("{host} is on, and not ready yet");
         let step = match self.plan.state(host) {
             HostState::On | HostState::Waking(WakeStage::Settling)
@@ -66,6 +67,7 @@ impl TurnSnapshot<'_> {
             HostState::Unknown if self.ledger.waking(host).is_some() => return self.waking(host),
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
         };
+
         self.with_end(command, step, announced_end)
     }
 
@@ -85,6 +87,7 @@ impl TurnSnapshot<'_> {
         {
             *announced_end = end;
         }
+
         if *announced_end < minute(self.now) {
             format!("{step}; that takes longer than usual")
         } else if *announced_end <= command.since {

@@ -27,10 +27,14 @@ impl TurnSnapshot<'_> {
             let sentence = format!("guest {guest} is shut down");
             return command.with_state(self.now, CommandState::Done, sentence);
         }
+
         let is_requested = self.ledger.has_request_for(guest);
         if is_requested || record.pending_stop(self.now).is_some() {
-            let mut blocks = self.plan.blocked.iter();
-            let block = blocks.find(|block| block.guest == Some(guest) || block.code.blocks_all());
+            let block = self
+                .plan
+                .blocked
+                .iter()
+                .find(|block| block.guest == Some(guest) || block.code.blocks_all());
             let sentence = match block {
                 Some(block) if !is_requested => {
                     format!("the shutdown has to wait: {}", block.sentence)
@@ -39,6 +43,7 @@ impl TurnSnapshot<'_> {
             };
             return command.with_state(self.now, CommandState::UnderWay, sentence);
         }
+
         let failure = record.failures.get(&AttemptKind::Guest);
         let why = failure
             .and_then(|failure| failure.because.as_deref())

@@ -46,6 +46,7 @@ impl Home {
             let answer = Ok(Answer::LiveGuests(BTreeMap::new()));
             seen.answers.insert(question, StampedAnswer { asked: now, answer });
         }
+
         let progress = ProgressTracker::default();
         let ledger = Ledger::default();
         let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
@@ -107,9 +108,10 @@ impl Home {
     }
 
     fn annas_command(&mut self, seconds: i64, state: HostState) -> CommandView {
-        let all = self.judge(seconds, state);
-        let hers = all.into_iter().find(|command| command.by.as_deref() == Some("anna"));
-        hers.expect("anna's command")
+        self.judge(seconds, state)
+            .into_iter()
+            .find(|command| command.by.as_deref() == Some("anna"))
+            .expect("anna's command")
     }
 }
 
@@ -121,6 +123,7 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
     let Home { plan, ledger, seen, .. } = &home;
     let turn =
         TurnSnapshot { policy: None, plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
+
     let step = turn.step(&drain, &mut at(0));
     assert!(step.starts_with("spot checks that no guest is left on host3"), "{step}");
 }
@@ -132,6 +135,7 @@ fn a_drain_is_not_refused_for_its_votes_before_the_service_has_counted_them() {
     let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
     home.plan.add_refusals(vec![short.host(&host3())]);
     assert_eq!(home.annas_command(5, HostState::On).state, CommandState::UnderWay);
+
     home.ledger.device = Some(QDevice { version: 1, votes: 0, is_voting: false });
     assert_eq!(home.annas_command(10, HostState::On).state, CommandState::Refused);
 }
@@ -144,11 +148,14 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     home.happened(0, &[wake]);
     let waking = home.annas_command(0, HostState::Off);
     assert_eq!((waking.state, waking.by.as_deref()), (CommandState::UnderWay, Some("anna")));
+
     home.happened(80, &[Entry::HostReady { host: host3(), boot_seconds: None }]);
     assert_eq!(home.annas_command(80, HostState::On).state, CommandState::UnderWay);
+
     home.ledger.operations = Default::default();
     assert_eq!(home.annas_command(81, HostState::On).state, CommandState::UnderWay);
     assert_eq!(home.progress.next(), Some(at(81) + RECHECK_DELAY));
+
     let done = home.annas_command(82, HostState::On);
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
@@ -185,6 +192,7 @@ fn up_is_not_done_before_the_host_itself_has_answered() {
     let answers = std::mem::take(&mut home.seen.answers);
     assert_eq!(home.annas_command(1, HostState::On).state, CommandState::UnderWay);
     assert!(home.progress.questions.contains(&Question::LiveGuests(host3())));
+
     home.seen.answers = answers;
     assert_eq!(home.annas_command(2, HostState::On).state, CommandState::Done);
 }
@@ -197,6 +205,7 @@ fn up_waits_five_minutes_for_a_start_and_then_names_the_guest() {
     home.seen.guests.insert(Vmid(201), stopped);
     let waits = blocked!("guest_waits", guest = Vmid(201), why = "its storage is not active");
     home.plan.blocked.push(waits.host(&host3()));
+
     assert_eq!(home.annas_command(299, HostState::On).state, CommandState::UnderWay);
     let done = home.annas_command(300, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("guest 201"), "{done:?}");
@@ -215,6 +224,7 @@ fn up_does_not_wait_for_the_next_attempt_after_a_failed_start() {
     failures.insert(AttemptKind::Guest, Failure::again(None, at(5), None));
     let waits = blocked!("guest_waits", guest, why = "its volume does not exist");
     home.plan.blocked.push(waits.host(&host3()));
+
     let done = home.annas_command(10, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("its volume"), "{done:?}");
 }
@@ -232,6 +242,7 @@ fn a_start_that_is_planned_and_refused_does_not_fail_the_wake_of_its_host() {
         &[Entry::Blocked { code, host, guest, sentence: String::new(), for_seconds: None }],
     );
     home.plan.add_refusals(vec![refusal]);
+
     let done = home.annas_command(100, HostState::Waking(WakeStage::Settling));
     assert!(done.state == CommandState::Done && done.sentence.contains("refused"), "{done:?}");
 }
@@ -304,6 +315,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
             home.happened(0, &[told]);
             home.plan.add_refusals(vec![blocked.until(until.map(at))]);
         }
+
         let shown = home.annas_command(seconds, state);
         assert_eq!(shown.state, expected, "{shown:#?}");
         assert!(shown.sentence.contains(said), "{shown:#?}");
@@ -324,9 +336,11 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
         for_seconds: None,
     };
     blocked.happened(0, &[told]);
+
     let mut needed = Home::paused();
     let votes = Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
     needed.desired().reasons.push(Reason { until: Some(at(600)), ..votes });
+
     for mut home in [blocked, needed] {
         let waiting = home.annas_command(599, HostState::On);
         assert_eq!(waiting.state, CommandState::UnderWay, "{waiting:#?}");
@@ -355,6 +369,7 @@ fn each_long_step_of_a_down_names_its_end_and_keeps_to_it() {
     };
     let brief = home.annas_command(0, HostState::ShuttingDown(PowerOffStage::Checking)).sentence;
     assert!(!brief.contains("until"), "{brief}");
+
     let intended = |request_id, request, seconds| Entry::Progress {
         id: 1,
         event: OperationEvent::Intended {
@@ -382,10 +397,12 @@ fn each_long_step_of_a_down_names_its_end_and_keeps_to_it() {
         home.plan.reports.migrated_at = Some(at(estimate));
         said(&mut home, 10, PowerOffStage::Draining, told);
     }
+
     let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
     home.happened(500, &[intended(2, shutdown, 500)]);
     said(&mut home, 500, PowerOffStage::Draining, 480);
     said(&mut home, 540, PowerOffStage::Draining, 1080);
+
     let late = home.annas_command(1200, HostState::ShuttingDown(PowerOffStage::Draining)).sentence;
     assert!(late.ends_with("longer than usual"), "{late}");
 }
@@ -419,6 +436,7 @@ fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
             let answer = Ok(Answer::Guest(Default::default()));
             home.seen.answers.insert(Question::Guest(guest), StampedAnswer { asked, answer });
         }
+
         let shown = home.annas_command(0, HostState::On);
         assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
     }
@@ -429,6 +447,7 @@ fn a_command_that_no_longer_stands_tells_who_ended_it() {
     let mut home = Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
     home.desired().reasons = vec![lease("anna", 0)];
     home.annas_command(0, HostState::Off);
+
     home.desired().reasons.clear();
     let by = Some("anna".into());
     let why = "bert ended it".into();
@@ -437,6 +456,7 @@ fn a_command_that_no_longer_stands_tells_who_ended_it() {
         5,
         &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by, undone: false }],
     );
+
     let ended = home.annas_command(5, HostState::Off);
     assert_eq!(ended.state, CommandState::Cancelled);
     assert!(ended.sentence.ends_with("bert ended it"), "{ended:#?}");
@@ -458,6 +478,7 @@ fn a_test_wake_is_done_only_if_the_host_woke() {
         assert_eq!(home.annas_command(0, HostState::On).by.as_deref(), Some("anna"));
         home.happened(60, &[off(None)]);
         assert_eq!(home.annas_command(60, HostState::Off).state, CommandState::UnderWay);
+
         let proven = Entry::WakeProven { host: host3(), print: "mac".into() };
         home.happened(200, &[proven][..usize::from(woke)]);
         home.happened(201, &[Entry::TestWakeEnded { host: host3(), why: "it failed".into() }]);
@@ -483,6 +504,7 @@ fn without_a_plan_no_command_ends() {
             now,
         })
     };
+
     assert_eq!(blank(&mut home), None);
     let before = home.judge(0, HostState::On);
     assert_eq!(blank(&mut home), Some(before));
