@@ -89,6 +89,7 @@ fn every_read_command_prints_the_documented_json() {
     ] {
         Shape::named(shape).holds(&home.json(args));
     }
+
     // Names come from the cluster, so control characters are escaped on a terminal.
     let (_, out, _) = home.spot(&["history"]);
     assert!(!out.contains('\u{1b}'), "{out:?}");
@@ -107,6 +108,7 @@ fn what_if_needs_only_a_file() {
     };
     let write =
         |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
+
     let home = "nodes: [{name: n1, votes: 3}, {name: n2}, {name: n3, votes: 1}]
 history: [{up: [n1]}, {up: [n1, n2, n3]}, {crash: [n1], after: 2s}]
 ";
@@ -121,6 +123,7 @@ history: [{up: [n1]}, {up: [n1, n2, n3]}, {crash: [n1], after: 2s}]
         answers[2]["views"],
         serde_json::json!({"n2": view(2, false), "n3": view(2, false)})
     );
+
     // The same as JSON, with votes that corosync refuses.
     write(
         "odd.json",
@@ -130,13 +133,16 @@ history: [{up: [n1]}, {up: [n1, n2, n3]}, {crash: [n1], after: 2s}]
     let (code, out, _) = spot(&["--what-if", "odd.json", "--json"]);
     let answers: serde_json::Value = serde_json::from_str(&out).expect("JSON");
     assert!(code == 0 && answers[0]["refused"]["n1"].is_string(), "{out}");
+
     let (code, out, _) = spot(&["--what-if", "home.yaml"]);
     assert!(code == 0 && out.contains("3. crash: n1 (after 2 s)"), "{out}");
+
     // A fault contains its line, its path and a correction.
     write("bad.yaml", &home.replace("{up: [n1]}", "{up: [n9]}"));
     let (code, _, err) = spot(&["--what-if", "bad.yaml", "--json"]);
     assert!(code == 2 && err.contains("line 2: history[0].up[0]: nodes has no host n9"), "{err}");
     assert_eq!(spot(&["--what-if", "missing.yaml"]).0, 2);
+
     // Advice for these nodes and a policy.
     write(
         "policy.yaml",
@@ -155,6 +161,7 @@ hosts:
     Shape::named("advice").holds(&advice);
     assert_eq!(advice["with_reserve"]["kind"], "votes");
     assert_eq!(advice["with_reserve"]["hosts"][0]["votes"], 3);
+
     let (code, out, _) = spot(&args);
     assert!(code == 0 && out.contains("+    quorum_votes: 3"), "{out}");
 }
@@ -168,12 +175,17 @@ fn a_host_is_woken_and_powered_off_by_commands() {
     assert_eq!(code, 0, "{out}{err}");
     assert!(out.contains("waking host3"), "{out}");
     assert!(out.contains("host3 is on and ready, with guest desk"), "{out}");
+
     let done = |status: &Value| status["commands"][0]["state"] == "done";
     let status = home.json(&["status", "--json"]);
     Shape::named("status").holds(&status);
     assert!(done(&status), "the status says the same: {status:#}");
-    let host3 = status["hosts"].as_array().expect("hosts").iter().find(|h| h["name"] == "host3");
-    let host3 = host3.expect("host3");
+    let host3 = status["hosts"]
+        .as_array()
+        .expect("hosts")
+        .iter()
+        .find(|host| host["name"] == "host3")
+        .expect("host3");
     assert_eq!((&host3["state"], &host3["desired"]), (&"awake".into(), &"awake".into()));
     assert_eq!(host3["lease"]["because"], "a test");
     assert_eq!(host3["guests"], serde_json::json!([201]));
@@ -183,6 +195,7 @@ fn a_host_is_woken_and_powered_off_by_commands() {
     let (code, out, err) = home.spot(&["down", "host3"]);
     assert_eq!(code, 0, "{out}{err}");
     assert!(out.contains("host3 can go off from ") && out.ends_with("host3 is off\n"), "{out}");
+
     let (_, at_removal, _) = home.spot(&["hosts-off"]);
     assert!(at_removal.contains("host3 is off") && !at_removal.contains("host1"), "{at_removal}");
     let requests = home.read("requests.jsonl");
@@ -196,6 +209,7 @@ fn a_lease_is_booked_for_later_and_released() {
     let later = ["up", "host3", "--from", "tomorrow 23:00", "--until", "01:00"];
     let (code, _, err) = home.spot(&later);
     assert!(code == 2 && err.contains("no service runs"), "{code}: {err}");
+
     let _service = home.service();
     let (code, out, err) = home.spot(&later);
     assert_eq!(code, 0, "{out}{err}");
@@ -204,6 +218,7 @@ fn a_lease_is_booked_for_later_and_released() {
     let time = |edge: &str| status["booked"][0][edge].as_str()?.parse::<jiff::Timestamp>().ok();
     let (opens, closes) = time("opens").zip(time("closes")).expect("it is booked");
     assert_eq!(closes.duration_since(opens).as_hours(), 2, "it ends on the next day");
+
     assert_eq!(home.spot(&["release", "host3"]).0, 0);
     assert!(home.json(&["status", "--json"])["booked"][0].is_null());
 }
@@ -217,19 +232,23 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
         let hosts = status["hosts"].as_array().expect("hosts").clone();
         hosts.into_iter().find(|host| host["name"] == "host3").expect("host3")
     };
+
     // `wake` is another name of `up`.
     let (code, out, err) = home.spot(&["wake", "host3", "--for", "2h"]);
     assert_eq!(code, 0, "{out}{err}");
+
     let (code, out, err) = home.spot(&["drain", "host3"]);
     assert!(code == 0 && out.starts_with("host3 is drained"), "{code}: {out}{err}");
     let (before, _) = out.split_once("top  will be migrated to host1").expect(&out);
     assert!(before.contains("Guests on host3:\n  desk") && !before.contains("moved"), "{out}");
     assert_eq!((&host3()["emptying"], &host3()["guests"]), (&true.into(), &serde_json::json!([])));
+
     assert_eq!(home.spot(&["undrain", "host3"]).0, 0);
     assert_eq!(
         (&host3()["emptying"], &host3()["lease"]["wants"]),
         (&false.into(), &"awake".into())
     );
+
     let (code, out, err) = home.spot(&["up", "--guest", "router"]);
     assert!(code == 0 && out.contains("router runs on host1"), "{code}: {out}{err}");
 }
@@ -246,6 +265,7 @@ fn ctrl_c_leaves_the_work_to_the_service() {
 ";
     home.configure(|config| format!("{config}{hook}"));
     let mut service = home.service();
+
     let mut up = Running::start(&mut home.command(&["up", "host3"]));
     up.says("waking host3");
     up.signal("INT");
@@ -270,15 +290,18 @@ fn a_command_goes_on_when_the_service_is_restarted() {
     let service = home.service();
     let mut up = Running::start(&mut home.command(&["up", "host3"]));
     up.says("waking host3");
+
     service.signal("KILL");
     service.ends();
     up.says("The service has stopped");
+
     // spot.yaml was written when the cluster's time began.
     let began = fs::metadata(home.path("spot.yaml")).and_then(|file| file.modified());
     let passed = began.expect("it is there").elapsed().expect("in the past") * SPEED;
     let now = START.parse::<jiff::Timestamp>().expect("an instant") + passed;
     let clock = format!("{now}@{SPEED}");
     let _again = Running::start(&mut home.command(&["run", "--clock", &clock]));
+
     let (code, said) = up.ends();
     assert!(code == 0 && said.contains("host3 is on and ready"), "{code}: {said}");
 }
@@ -297,11 +320,13 @@ fn a_faster_clock_is_trusted_if_the_configuration_says_so() {
 fn a_refusal_exits_with_1_and_an_error_with_2() {
     let home = Home::new();
     let service = home.service();
+
     let (code, _, err) = home.spot(&["up", "host9"]);
     assert_eq!(code, 1, "{err}");
     assert!(err.contains("host9") && err.contains("host1, host2, host3"), "{err}");
     let (code, _, err) = home.spot(&["up", "host1"]);
     assert!(code == 1 && err.contains("tier low"), "{code}: {err}");
+
     assert_eq!(home.spot(&["freeze", "host3"]).0, 0);
     let (code, _, err) = home.spot(&["up", "host3"]);
     assert!(
@@ -313,6 +338,7 @@ fn a_refusal_exits_with_1_and_an_error_with_2() {
     let (code, _, err) = home.spot(&["down", "host3"]);
     assert!(code == 1 && err.contains("frozen"), "{code}: {err}");
     assert_eq!(home.spot(&["thaw", "host3"]).0, 0);
+
     let (code, out, _) = home.spot(&["quorum", "--off", "host1"]);
     assert!(code == 1 && out.contains("loses its quorum"), "{code}: {out}");
     let (code, _, err) = home.spot(&["why", "host9"]);
@@ -332,9 +358,11 @@ fn quorum_reports_problems_with_the_votes() {
     let (code, out, err) = home.spot(&["quorum"]);
     let remedy = out.lines().any(|line| line.trim_start().starts_with("→"));
     assert!(code == 0 && out.contains("ffsplit") && remedy, "{code}: {out}{err}");
+
     let (_, out, _) = home.spot(&["quorum", "--json"]);
     let shown: Value = serde_json::from_str(&out).expect("a document");
     assert_eq!(shown["disorders"][0]["code"], "qdevice_faulty", "{out}");
+
     // If the safety check would refuse, the answer is no, however many votes there are.
     let (code, out, err) = home.spot(&["quorum", "--off", "host3"]);
     assert!(code == 1 && out.contains("could not rejoin"), "{code}: {out}{err}");
@@ -353,6 +381,7 @@ fn configured_votes_are_labelled_and_counted_as_in_the_safety_check() {
     assert_eq!((&shown["source"], &shown["needed"]), (&"configured".into(), &5.into()), "{out}");
     let off = &shown["off"];
     assert_eq!((&off["remaining"], &off["credit"]), (&3.into(), &0.into()), "{out}");
+
     let (_, out, _) = home.spot(&["quorum"]);
     assert!(out.contains("which is less reliable"), "{out}");
 }
@@ -362,10 +391,12 @@ fn without_the_service_the_journal_is_shown_with_its_age() {
     let home = Home::new();
     let (code, _, err) = home.spot(&["status"]);
     assert!(code == 2 && err.contains("there is no journal"), "{code}: {err}");
+
     let service = home.service();
     service.signal("TERM");
     let (code, said) = service.ends();
     assert_eq!(code, 0, "{said}");
+
     for (shape, args) in [
         ("status", &["status", "--json"][..]),
         ("plan", &["plan", "--json"]),
@@ -377,6 +408,7 @@ fn without_the_service_the_journal_is_shown_with_its_age() {
         assert!(code == 0 && err.contains("No service runs"), "{args:?} {code}: {err}");
         Shape::named(shape).holds(&serde_json::from_str(&out).expect("JSON"));
     }
+
     let (_, out, _) = home.spot(&["plan"]);
     assert!(out.starts_with("There is no plan, because no service"), "{out}");
     let (_, _, err) = home.spot(&["history", "--host", "host9"]);
@@ -388,9 +420,10 @@ fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
     use spot_planner::ledger::{Entry, Lease, LeaveCause};
     let home = Home::new();
     fs::create_dir(home.path("state")).expect("made");
-    let journal =
-        spot_service::journal::Journal::open(&home.path("state/journal.db"), "homelab", "test");
-    let mut journal = journal.expect("a new journal");
+    let mut journal =
+        spot_service::journal::Journal::open(&home.path("state/journal.db"), "homelab", "test")
+            .expect("a new journal");
+
     let lease = |host: &str| Lease { by: "anna".into(), ..Lease::default() }.granted(&host.into());
     let (began, gone, config_version, seconds) = Default::default();
     let host = "host3".into();
@@ -400,6 +433,7 @@ fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
     let at = spot_model::Moment { civil, monotonic: std::time::Duration::ZERO };
     journal.record(at, &[lease("host2"), lease("host3"), shut]).expect("written");
     drop(journal);
+
     let holder = |host| home.json(&["why", host, "--json"])["host"]["lease"]["by"].clone();
     assert_eq!([holder("host2"), holder("host3")], ["anna".into(), Value::Null]);
 }
@@ -452,19 +486,23 @@ fn the_nearest_spot_yaml_is_used_and_named() {
         fs::create_dir_all(at(name).parent().expect("a folder")).expect("made");
         fs::write(at(name), "mode: often\n").expect("written");
     }
-    let run = |within: &str, kept: &str, args: &[&str]| {
+    let run = |directory: &str, config_home: &str, args: &[&str]| {
         let mut command = spot();
-        command.current_dir(at(within)).env("HOME", folder.path()).env("XDG_CONFIG_HOME", kept);
+        command
+            .current_dir(at(directory))
+            .env("HOME", folder.path())
+            .env("XDG_CONFIG_HOME", config_home);
         exit_and_output(&command.args(args).output().expect("it runs")).2
     };
     let own = at("own").display().to_string();
-    for (within, kept, args, read) in [
+
+    for (directory, config_home, args, read) in [
         ("here", own.as_str(), &["status"][..], "./spot.yaml"),
         ("here", own.as_str(), &["--config", "../named.yaml", "status"], "../named.yaml"),
         ("", own.as_str(), &["status"], "/own/spot/spot.yaml"),
         ("", "", &["status"], "/.config/spot/spot.yaml"),
     ] {
-        let err = run(within, kept, args);
+        let err = run(directory, config_home, args);
         assert!(err.contains(&format!("{read}:1: ")), "{read}: {err}");
         assert_eq!(err.contains("Using "), args.len() == 1, "{err}");
     }
@@ -499,6 +537,7 @@ fn help_manual_and_completions_exist_and_a_closed_pipe_is_no_error() {
         let (code, out, err) = exit_and_output(&spot().args(args).output().expect("it runs"));
         assert!(code == 0 && out.len() > 300, "{args:?} {code}: {err}");
     }
+
     let mut child = spot()
         .args(["man"])
         .stdout(Stdio::piped())
@@ -517,9 +556,11 @@ fn policies_are_checked_and_their_windows_listed_without_a_cluster() {
     let run = |args: &[&str]| {
         exit_and_output(&spot().current_dir(folder.path()).args(args).output().expect("it runs"))
     };
+
     fs::write(&file, POLICY).expect("written");
     let (code, out, err) = run(&["check", "home.yaml"]);
     assert!(code == 0 && out.contains("valid"), "{code}: {out}{err}");
+
     let (code, out, err) = run(&[
         "agenda",
         "--policies",
@@ -545,6 +586,7 @@ fn policies_are_checked_and_their_windows_listed_without_a_cluster() {
     fs::write(&file, POLICY.replace("hosts: [host2]", "hosts: [host4]")).expect("written");
     let (code, out, _) = run(&["check", "home.yaml"]);
     assert!(code == 1 && out.contains("host4") && out.contains("^^^^^"), "{code}: {out}");
+
     let (code, out, _) = run(&["check", "home.yaml", "--format", "json"]);
     assert_eq!(code, 1);
     let check: Value = serde_json::from_str(&out).expect("JSON");
@@ -552,6 +594,7 @@ fn policies_are_checked_and_their_windows_listed_without_a_cluster() {
     let faults: Vec<_> = check["faults"].as_array().expect("faults").iter().collect();
     let found: Vec<_> = faults.iter().map(|fault| (&fault["line"], &fault["severity"])).collect();
     assert_eq!(found, [(&14.into(), &"error".into())], "{faults:#?}");
+
     let (code, _, err) = run(&["agenda", "--policies", "."]);
     assert!(code == 2 && err.contains("host4"), "{code}: {err}");
     let (code, _, err) = run(&["check", "--config", "none.yaml"]);
@@ -602,7 +645,8 @@ fn policies_are_compared_with_the_cluster() {
     let home = Home::of(MISFIT_WORLD, MISFIT_POLICY);
     let check = home.json(&["check", "--live", "--format", "json"]);
     Shape::named("check").holds(&check);
-    let told: Vec<(u64, &str, &str)> = check["faults"]
+
+    let warnings: Vec<(u64, &str, &str)> = check["faults"]
         .as_array()
         .expect("a list")
         .iter()
@@ -612,6 +656,7 @@ fn policies_are_compared_with_the_cluster() {
             (fault["line"].as_u64().expect("a line"), word("path"), word("message"))
         })
         .collect();
+
     let other = "host2 is woken at a8:a1:59:00:00:22, and PVE would wake it at a8:a1:59:00:00:02";
     let jobs = "no backup job writes to `attic`, so policy attic wakes no host for one";
     let votes = "with these votes host2 and host3 can never be off together: 1 vote would remain and \
@@ -622,9 +667,10 @@ fn policies_are_compared_with_the_cluster() {
         (8, "guests[0].match", "no guest of the cluster matches this rule"),
         (5, "hosts.host2", votes),
     ] {
-        assert!(told.contains(&expected), "{expected:?} is not among {told:#?}");
+        assert!(warnings.contains(&expected), "{expected:?} is not among {warnings:#?}");
     }
-    assert_eq!(told.len(), 4, "{told:#?}");
+    assert_eq!(warnings.len(), 4, "{warnings:#?}");
+
     let live = &check["live"];
     assert_eq!(live["rules"][1]["guests"][0]["vmid"], 201);
     assert_eq!(live["unmatched"][0]["vmid"], 100);
@@ -633,6 +679,7 @@ fn policies_are_compared_with_the_cluster() {
     let unseen =
         "could not compare the MAC address of host3 with PVE's setting, because host3 is not on";
     assert_eq!(live["gaps"], serde_json::json!([unseen]));
+
     let (code, out, _) = home.spot(&["check", "--live"]);
     assert!(code == 0 && out.contains("Guests that cannot move"), "{out}");
     assert!(out.contains("pvesh set /nodes/host2/config --wakeonlan a8:a1:59:00:00:22"), "{out}");
@@ -645,9 +692,12 @@ fn policies_are_compared_with_the_cluster() {
     let (code, out, _) = home.spot(&["check", "--live", "--format", "json"]);
     let check: Value = serde_json::from_str(&out).expect("JSON");
     Shape::named("check").holds(&check);
-    let first =
-        check["faults"].as_array().expect("a list").iter().find(|f| f["severity"] == "error");
-    let first = first.unwrap_or_else(|| panic!("{check:#}"));
+    let first = check["faults"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .find(|fault| fault["severity"] == "error")
+        .unwrap_or_else(|| panic!("{check:#}"));
     assert_eq!((code, &first["message"]), (1, &"the cluster has no node named `host4`".into()));
 
     // Without the cluster there is nothing to compare with.
@@ -663,6 +713,7 @@ fn a_mistyped_name_in_needs_or_serves_is_found_in_the_cluster() {
         let (code, out, _) = Home::of(MISFIT_WORLD, &policy).spot(&["check", "--live"]);
         (code, out)
     };
+
     let (code, out) = check("needs: [ruoter]");
     assert!(code == 1 && out.contains("guest 201 needs guest ruoter"), "{code}: {out}");
     let (code, out) = check("serves: sahred");
@@ -778,7 +829,7 @@ fn a_service_that_cannot_start_reports_the_cause() {
 
     home.configure(|config| config.to_owned());
     let journal = home.path("state/journal.db");
-    newer(&journal);
+    mark_as_newer(&journal);
     let (code, _, err) = run(&["run"]);
     assert!(code == 2 && err.contains("newer spot"), "{code}: {err}");
     let (code, _, err) = run(&["status"]);
@@ -786,7 +837,7 @@ fn a_service_that_cannot_start_reports_the_cause() {
 }
 
 /// Marks a journal as written by a later version.
-fn newer(journal: &Path) {
+fn mark_as_newer(journal: &Path) {
     let database = rusqlite::Connection::open(journal).expect("it is a database");
     database.pragma_update(None, "user_version", 99).expect("it can be written");
 }
@@ -796,11 +847,13 @@ fn an_invalid_policy_is_refused_and_the_last_good_one_stays() {
     let home = Home::new();
     let mut service = home.service();
     let before = home.json(&["status", "--json"]);
+
     let policy = home.path("policies/home.yaml");
     fs::write(&policy, POLICY.replace("tier: high", "tier: hihg")).expect("written");
     service.signal("HUP");
     service.says("hihg");
     service.says("policy refused");
+
     let after = home.json(&["status", "--json"]);
     Shape::named("status").holds(&after);
     assert_eq!(after["policy"]["commit"], before["policy"]["commit"]);
@@ -821,6 +874,7 @@ fn in_a_dry_run_a_command_needs_a_confirmation() {
     let _service = home.service();
     let (code, _, err) = home.spot(&["up", "host3"]);
     assert!(code == 2 && err.contains("--yes"), "without a terminal it needs --yes: {code}: {err}");
+
     let (code, out, err) = home.spot(&["up", "host3", "--yes"]);
     assert_eq!(code, 0, "{out}{err}");
 }
@@ -841,6 +895,7 @@ fn in_an_outage_a_script_wakes_a_host_with_a_warning() {
             );
         }
     });
+
     let rules = "  - { name: ups, hosts: [host3], rest_when: mains = battery }
   - { name: strict, hosts: [host2], rest_when: { is: mains = battery, over_leases: true } }
 ";
@@ -865,6 +920,7 @@ fn up_and_down_work_without_the_service() {
     assert_eq!(code, 0, "{out}{err}");
     assert!(err.contains("nothing turns the host off"), "{err}");
     assert!(out.contains("host3 is on and ready"), "{out}");
+
     let (code, out, err) = home.spot(&["up", "--guest", "201"]);
     assert!(code == 0 && out.contains("runs on host3"), "{code}: {out}{err}");
 }
@@ -893,6 +949,7 @@ fn the_demo_shows_a_day_without_a_violation() {
         spot().args(["demo", "--json", "--requests"]).arg(&requests).output().expect("it runs");
     let (code, out, err) = exit_and_output(&demo);
     assert_eq!(code, 0, "{err}");
+
     let lines: Vec<Value> = out.lines().map(|l| serde_json::from_str(l).expect("JSON")).collect();
     let (last, events) = lines.split_last().expect("a summary");
     let summary = &last["summary"];
@@ -905,13 +962,15 @@ fn the_demo_shows_a_day_without_a_violation() {
         assert!(summary[some].as_u64().is_some_and(|count| count >= 1), "{some}: {summary}");
     }
     assert!(summary["awake_hours"]["host1"].as_f64().is_some_and(|hours| hours > 23.9));
-    let kinds = |kind: &str| events.iter().any(|event| event["kind"] == kind);
-    assert!(kinds("lease_granted"));
+
+    let has_kind = |kind: &str| events.iter().any(|event| event["kind"] == kind);
+    assert!(has_kind("lease_granted"));
     assert!(events.iter().any(|event| event["what"] == "blocked: a backup runs on host3"));
     // host2 sleeps while host3 is on and has the vote.
     for (host, at_most) in [("host2", 22.0), ("host3", 5.0)] {
         assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < at_most), "{summary}");
     }
+
     let served = fs::read_to_string(&requests).expect("written");
     let first: Value = serde_json::from_str(served.lines().next().expect("a request")).unwrap();
     for key in ["method", "path", "query", "form", "token", "status", "at"] {
@@ -925,6 +984,7 @@ fn the_demo_tells_its_day_in_about_forty_lines() {
     let demo = spot().arg("demo").env("COLUMNS", "80").output().expect("it runs");
     let (code, out, err) = exit_and_output(&demo);
     assert_eq!(code, 0, "{err}");
+
     let (day, _) = out.split_once("The same day with 3 votes").expect(&out);
     assert!(day.lines().count() <= 38, "{out}");
     for once in [
@@ -948,6 +1008,7 @@ fn the_demo_wakes_a_host_and_lets_it_sleep_by_the_policy_of_the_readme() {
     let policy = readme.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next());
     let folder = TempDir::new().expect("a folder");
     fs::write(folder.path().join("home.yaml"), policy.expect("a policy")).expect("written");
+
     let demo = spot().args(["demo", "--policies"]).arg(folder.path()).output();
     let (code, out, err) = exit_and_output(&demo.expect("it runs"));
     assert_eq!(code, 0, "{err}");
@@ -974,11 +1035,13 @@ fn hosts_are_left_in_peace_while_a_guest_keeps_one_on() {
     fs::create_dir(at("policies")).expect("a folder");
     fs::write(at("world.yaml"), world).expect("written");
     fs::write(at("policies/home.yaml"), policy).expect("written");
+
     let mut demo = spot();
     demo.args(["demo", "--world"]).arg(at("world.yaml")).arg("--policies").arg(at("policies"));
     let (code, out, err) =
         exit_and_output(&demo.arg("--requests").arg(at("requests")).output().expect("it runs"));
     assert!(code == 0 && out.contains("guest files keeps host2 on"), "{out}{err}");
+
     let served = fs::read_to_string(at("requests")).expect("written");
     let quiet = ["/cluster/status", "/cluster/resources", "/cluster/tasks", "/cluster/backup"];
     let others = served.lines().filter(|line| !quiet.iter().any(|path| line.contains(path)));
@@ -1002,16 +1065,19 @@ fn the_demo_plays_stories_and_counts_those_that_pass() {
         demo.args(["demo", "--story"]).arg(folder.path()).args(json);
         exit_and_output(&demo.output().expect("it runs"))
     };
+
     let (code, out, err) = played(&[]);
     assert_eq!((code, out.lines().last()), (0, Some("1 passed, 0 failed")), "{out}{err}");
     assert!(out.contains("pressed the power button of host3: on"), "{out}");
     assert!(out.contains("ok      Mon 08:30: host3 on, 101 running on host1"), "{out}");
+
     write("b.yaml", "{ from: Mon 08:30, off: [host3] }");
     write("c.yaml", "{ from: Mon 08:30, off: [host4] }");
     let (code, out, err) = played(&[]);
     assert_eq!((code, out.lines().last()), (1, Some("1 passed, 2 failed")), "{out}{err}");
     assert!(out.contains("host3 off; but Mon 08:30 host3 is on"), "{out}");
     assert!(out.contains("this home has no host `host4`"), "{out}");
+
     let (code, out, _) = played(&["--json"]);
     let lines: Vec<Value> =
         out.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();

@@ -64,13 +64,15 @@ struct Turn<'t> {
 
 impl Turn<'_> {
     fn wakes(&self, name: &HostName) -> bool {
-        let mut requests = self.requests.iter();
-        requests.any(|request| matches!(request, Request::Wake { host, .. } if host == name))
+        self.requests
+            .iter()
+            .any(|request| matches!(request, Request::Wake { host, .. } if host == name))
     }
 
     fn powers_off(&self, name: &HostName) -> bool {
-        let mut requests = self.requests.iter();
-        requests.any(|request| matches!(request, Request::PowerOff { host } if host == name))
+        self.requests
+            .iter()
+            .any(|request| matches!(request, Request::PowerOff { host } if host == name))
     }
 }
 
@@ -94,8 +96,10 @@ impl Statements {
 
     /// The false statements as lines for the report about `story`.
     pub fn failures(&self, story: &Story) -> Vec<String> {
-        let line = |(at, what)| format!("false statement, {}: {what}", story.times.shown(at));
-        self.take_false().into_iter().map(line).collect()
+        self.take_false()
+            .into_iter()
+            .map(|(at, what)| format!("false statement, {}: {what}", story.times.shown(at)))
+            .collect()
     }
 }
 
@@ -111,32 +115,39 @@ impl Hooks for Statements {
     async fn on_request(
         &self,
         request: &Request,
-        asked: impl Future<Output = RequestResult>,
+        response: impl Future<Output = RequestResult>,
     ) -> RequestResult {
         self.note_request(request);
-        asked.await
+        response.await
     }
 
-    fn on_event(&self, _stage: &Simulation, event: &ScenarioEvent) {
+    fn on_event(&self, _simulation: &Simulation, event: &ScenarioEvent) {
         self.checks.borrow_mut().inputs.extend(Input::all_of(event));
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, ask: &Command, reply: &CommandReply) {
-        self.checks.borrow_mut().forecasts.note_reply(ask, reply);
+    fn on_reply(
+        &self,
+        _simulation: &Simulation,
+        _by: &str,
+        command: &Command,
+        reply: &CommandReply,
+    ) {
+        self.checks.borrow_mut().forecasts.note_reply(command, reply);
     }
 
     fn after_turn(
         &self,
-        stage: &Simulation,
+        simulation: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
         let Checks { successes, times, forecasts, monitors, requests, inputs, found } =
             &mut *self.checks.borrow_mut();
-        let mut world = stage.world();
+        let mut world = simulation.world();
         let published = &turn.report.published;
         let events = world.take_events();
         let home = Home { world: &world, published };
+
         for input in inputs.drain(..) {
             let hosts = home.concerned_by_input(&input);
             times.excuse(&hosts, world.now());
@@ -148,6 +159,7 @@ impl Hooks for Statements {
                 forecasts.note_event(&hosts, world.now());
             }
         }
+
         for (at, event) in events {
             times.note_event(&event, at, &home);
             monitors.note_event(&event);
@@ -157,9 +169,11 @@ impl Hooks for Statements {
                 forecasts.note_event(&hosts, at);
             }
         }
+
         let requests = std::mem::take(requests);
         let failing = times.note_requests(&requests, &home);
         forecasts.excuse(&home.concerned_by_switching(failing), &mut times.counts);
+
         let entries = &turn.report.entries;
         let checked = Turn { published, entries, requests: &requests, world: &world };
         let wrong = [

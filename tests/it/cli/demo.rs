@@ -37,8 +37,12 @@ fn number_after(text: &str, words: &str) -> f64 {
 
 /// The signs of a host's half hours.
 fn bar(said: &str, host: &str) -> Vec<char> {
-    let row = said.lines().find_map(|line| line.strip_prefix(&format!("  {host}  ")));
-    row.expect(said).chars().take(48).collect()
+    said.lines()
+        .find_map(|line| line.strip_prefix(&format!("  {host}  ")))
+        .expect(said)
+        .chars()
+        .take(48)
+        .collect()
 }
 
 fn half_hours_with_both_off(said: &str) -> usize {

@@ -38,9 +38,10 @@ PATH=${PATH#*:} GIT_TEST_ASSUME_DIFFERENT_OWNER=1 exec git \"$@\"
 /// The blocks below a heading of the page, with the paths of this home.
 fn blocks(home: &Home, heading: &str, language: &str) -> Vec<String> {
     let root = home.folder.path().display().to_string();
-    let in_home =
-        |block: String| block.replace("/srv/", &format!("{root}/srv/")).replace("/etc/spot", &root);
-    blocks_of("docs/git.md", heading, language).into_iter().map(in_home).collect()
+    blocks_of("docs/git.md", heading, language)
+        .into_iter()
+        .map(|block| block.replace("/srv/", &format!("{root}/srv/")).replace("/etc/spot", &root))
+        .collect()
 }
 
 fn shell(home: &Home, commands: &str) -> String {
@@ -49,6 +50,7 @@ fn shell(home: &Home, commands: &str) -> String {
     for variable in ["XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_DIR"] {
         shell.env_remove(variable);
     }
+
     let (code, said) = run(shell.args(["-ec", &format!("{FUNCTIONS}{commands}")]));
     assert_eq!(code, 0, "{commands}{said}");
     said
@@ -101,6 +103,7 @@ fn the_advice_names_the_policy_file_that_the_repository_has() {
     shell(&home, &blocks(&home, section, "sh")[0]);
     shell(&home, "git -C ~/spot-policies mv policies/home.yaml policies/lab.yaml");
     shell(&home, "cd ~/spot-policies; git commit -m Rename; git push origin HEAD:main");
+
     let source = blocks(&home, section, "yaml").concat();
     home.configure(|config| config.replace("policies: policies\n", &source));
     let mut service = Running::start(&mut home.command(&["run"]));

@@ -60,6 +60,7 @@ impl Announcement {
         let goes_off = !is_on || turn.powers_off(&host.name);
         let is_near = time <= now + TOLERANCE;
         let is_overdue = time + TOLERANCE < now;
+
         let has_come = match kind {
             Kind::WakesAt => is_near && (is_woken || is_on),
             Kind::GoesOffAt | Kind::NotifiedOffAt | Kind::OffAfterWindowAt => goes_off,
@@ -70,6 +71,7 @@ impl Announcement {
         let may_come_early = matches!(kind, Kind::RetriesWakeAt | Kind::RetriesSleepAt);
         // Nothing is read in advance for these, so `spot` finds most obstacles only when it tries.
         let may_meet_news = matches!(kind, Kind::OffAfterWindowAt | Kind::RetriesSleepAt);
+
         if has_come {
             let is_in_time = (is_near || may_come_early) && !is_overdue;
             Some(if is_in_time { Verdict::Kept } else { Verdict::Broken })
@@ -106,7 +108,7 @@ impl Announcement {
         let [time, made] = [self.claim.time, self.made]
             .map(|at| world.zone().to_datetime(at).strftime("%a %H:%M").to_string());
         let why = host.why().map_or("", |reason| &reason.sentence);
-        let blocks = Vec::from_iter(host.holds.iter().map(|block| block.code.as_str()));
+        let blocks: Vec<_> = host.holds.iter().map(|block| block.code.as_str()).collect();
         let name = &host.name;
         let state = host.state.word();
         let kind = self.claim.kind;
@@ -132,16 +134,19 @@ pub(super) fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
     let is_named = |block: &BlockView| {
         host.kept_on_by().is_some_and(|reason| reason.code.as_str() == block.code.as_str())
     };
-    let own = host.holds.iter();
-    let own = own.filter(|block| block.code.keeps_on() || block.is_retried() || is_named(block));
+    let own = host
+        .holds
+        .iter()
+        .filter(|block| block.code.keeps_on() || block.is_retried() || is_named(block));
     let others = status.holds.iter().filter(|block| {
         let is_of_its_guest = block.guest.is_some_and(|guest| host.guests.contains(&guest));
         (is_of_its_guest && block.code == BlockCode::GuestWaits)
             || block.code.blocks_all()
             || block.code.stops_all_power_offs()
     });
-    let blocks = own.chain(others).map(|block| Obstacle::Block(block.code.clone(), block.guest));
-    let mut found = Vec::from_iter(blocks);
+    let mut found: Vec<_> =
+        own.chain(others).map(|block| Obstacle::Block(block.code.clone(), block.guest)).collect();
+
     let is_on_for = |code| host.reasons.iter().any(|reason| reason.code == code);
     if is_on_for(ReasonCode::AtWork) {
         found.push(Obstacle::Use);
@@ -160,7 +165,8 @@ pub(super) fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
 
 /// Whether one of these requests takes a guest off `host`.
 pub(super) fn empties(host: &HostName, requests: &[Request]) -> bool {
-    let mut removals =
-        requests.iter().filter(|request| request.migrates() || request.stops_guest());
-    removals.any(|request| request.hosts().first() == Some(&host))
+    requests
+        .iter()
+        .filter(|request| request.migrates() || request.stops_guest())
+        .any(|request| request.hosts().first() == Some(&host))
 }

@@ -42,19 +42,25 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
     if host.state == StateCode::Off {
         times.push((Kind::WakesAt, host.ahead.as_ref().map(|ahead| ahead.wakes_at)));
         // A pause names the upkeep that interrupts it.
-        let upkeep = published.upkeep.iter().filter(|window| window.host == host.name);
-        let upkeep = upkeep.map(|window| window.opens);
+        let upkeep = published
+            .upkeep
+            .iter()
+            .filter(|window| window.host == host.name)
+            .map(|window| window.opens);
         let end = host.why().filter(|reason| reason.keeps_off()).and_then(holds_until);
         times.push((Kind::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
+
     for block in host.holds.iter().filter(|block| block.is_retried()) {
         let is_wake = block.code == BlockCode::WakeFailing;
         times.push((if is_wake { Kind::RetriesWakeAt } else { Kind::RetriesSleepAt }, block.until));
     }
+
     let downs = status.commands.iter().flatten().filter(|command| {
         command.host == host.name && command.want == CommandWant::Down && command.guest.is_none()
     });
     times.extend(downs.map(|down| (Kind::GoesOffAt, down.until)));
+
     let in_status = times
         .into_iter()
         .filter_map(|(kind, time)| Some(Claim { kind, time: time?, heard_after: READ_WITHIN }));
@@ -75,8 +81,10 @@ fn holds_until(pause: &ReasonView) -> Option<Timestamp> {
 /// The end of a host's last reason, if that is a window and closes within half an hour.
 pub(super) fn closing_window(host: &HostView, now: Timestamp) -> Option<Timestamp> {
     let end = host.reasons_end().filter(|end| now < *end && *end <= now + NOTICE_BEFORE_SLEEP)?;
-    let mut last = host.reasons.iter().filter(|reason| reason.until == Some(end));
-    let is_window = last.any(|reason| reason.code == ReasonCode::Window);
+    let is_window = host
+        .reasons
+        .iter()
+        .any(|reason| reason.until == Some(end) && reason.code == ReasonCode::Window);
     (is_window && host.state == StateCode::On && host.switchable()).then_some(end)
 }
 

@@ -74,8 +74,9 @@ pub(super) struct Home<'a> {
 impl Home<'_> {
     pub fn concerned_by(&self, event: &Event) -> Hosts {
         use Event::*;
-        let mut hosts = Hosts::from_iter(event.hosts().into_iter().cloned());
+        let mut hosts: Hosts = event.hosts().into_iter().cloned().collect();
         hosts.extend(guest_of(event).and_then(|vmid| self.host_of(vmid)));
+
         match event {
             // It names neither a host nor a guest, as with the clock, the token or the QDevice.
             _ if hosts.is_empty() => self.all_hosts(),
@@ -103,10 +104,14 @@ impl Home<'_> {
             Input::Guest(GuestRef::Name(name)) => {
                 self.hosts_for(|guest| guest.name.as_ref() == Some(name))
             }
-            Input::Door(name) => {
-                let doors = self.published.status.doors.iter().filter(|door| door.name == *name);
-                doors.filter_map(|door| door.host.clone()).collect()
-            }
+            Input::Door(name) => self
+                .published
+                .status
+                .doors
+                .iter()
+                .filter(|door| door.name == *name)
+                .filter_map(|door| door.host.clone())
+                .collect(),
             Input::Signal(name) => self.readers_of(name),
             Input::Everything => self.all_hosts(),
         })
@@ -117,6 +122,7 @@ impl Home<'_> {
         let (Input::Signal(signal), Some(policy)) = (input, &self.published.policy) else {
             return false;
         };
+
         let reads = |condition: &Condition| condition.signal == *signal;
         let shows_use = policy
             .guest_rules()
@@ -132,10 +138,12 @@ impl Home<'_> {
         if hosts.is_empty() {
             return hosts;
         }
+
         let servers = self.storage_servers();
         if self.concerns_votes(&hosts) || !servers.is_disjoint(&hosts) {
             return self.all_hosts();
         }
+
         // The guests that have fallen back to a host that is always on do not concern each other.
         let mut switched = hosts.clone();
         switched.retain(|host| !self.is_always_on(host));
@@ -145,11 +153,12 @@ impl Home<'_> {
 
     /// Whether these hosts have votes, and those that are always on have too few.
     fn concerns_votes(&self, hosts: &Hosts) -> bool {
-        let steady = self
+        let votes: u32 = self
             .world
             .hosts()
-            .filter(|host| host.phase == Phase::Up && self.is_always_on(&host.name));
-        let votes: u32 = steady.map(|host| host.votes).sum();
+            .filter(|host| host.phase == Phase::Up && self.is_always_on(&host.name))
+            .map(|host| host.votes)
+            .sum();
         let spare = self.published.policy.as_ref().map_or(0, |policy| policy.quorum().spare);
         self.world.hosts().any(|host| host.votes > 0 && hosts.contains(&host.name))
             && self.published.status.votes.needed.is_none_or(|needed| votes < needed + spare)
@@ -189,8 +198,11 @@ impl Home<'_> {
     }
 
     fn is_always_on(&self, name: &HostName) -> bool {
-        let mut hosts = self.published.status.hosts.iter();
-        hosts.any(|host| host.name == *name && host.always_on() && !host.draining)
+        self.published
+            .status
+            .hosts
+            .iter()
+            .any(|host| host.name == *name && host.always_on() && !host.draining)
     }
 
     fn storage_servers(&self) -> Hosts {

@@ -153,8 +153,13 @@ impl ForecastTimes {
         let is_new = self.open.iter().all(|said| said.stated != stated);
         let is_ahead = made < stated.time && stated.time < made + FORECAST_REACHES;
         if is_new && is_ahead && self.has_noticed(&stated.host, made) {
-            let (words, known) = (words.to_owned(), known.to_vec());
-            self.open.push(Statement { stated, words, made, known, news: Vec::new() });
+            self.open.push(Statement {
+                stated,
+                words: words.to_owned(),
+                made,
+                known: known.to_vec(),
+                news: Vec::new(),
+            });
         }
     }
 
@@ -190,6 +195,7 @@ impl Statement {
         if self.made + LONGEST_USE <= turn.world.now() {
             self.known.retain(|known| !matches!(known, Hindrance::Obstacle(_, Obstacle::Use)));
         }
+
         for hindrance in present {
             let is_new = !self.known.contains(hindrance) && !self.news.contains(hindrance);
             if is_new && hindrance.concerns(&self.stated.host, turn) {
@@ -243,7 +249,9 @@ impl Statement {
         let [time, made] = [self.stated.time, self.made]
             .map(|at| turn.world.zone().to_datetime(at).strftime("%a %H:%M").to_string());
         let why = host.why().map_or("", |reason| &reason.sentence);
-        let (name, switch, state) = (&host.name, self.stated.switch, host.state.word());
+        let name = &host.name;
+        let switch = self.stated.switch;
+        let state = host.state.word();
         format!(
             "{name} {switch:?} at {time} (said at {made}: {}), but it is {state}: {why}",
             self.words

@@ -78,6 +78,7 @@ impl Monitors {
         let status = &published.status;
         let now = world.now();
         self.starts.follow(turn);
+
         let mut wrong = Vec::new();
         for host in &status.hosts {
             let history = self.hosts.entry(host.name.clone()).or_default();
@@ -87,10 +88,12 @@ impl Monitors {
                 history.api_dead_since = None;
                 continue;
             }
+
             let health = history.health(host, published, world);
             wrong.extend(
                 of_host(host, health, published).map(|what| (Route::Host(host.name.clone()), what)),
             );
+
             let guests = status.guests.iter().chain(&published.stopped);
             for guest in guests.filter(|guest| guest.host == host.name) {
                 let cannot_start = self.starts.is_overdue(guest, turn);
@@ -98,15 +101,18 @@ impl Monitors {
                 wrong.extend(what.map(|what| (Route::Guest(guest.vmid), what)));
             }
         }
+
         self.disagreements.retain(|route, _| wrong.iter().any(|(other, _)| other == route));
-        let lasting = wrong.into_iter().filter_map(|(route, what)| {
-            let new = Disagreement { since: now, turns: 0, is_reported: false };
-            let known = self.disagreements.entry(route).or_insert(new);
-            known.turns += 1;
-            let lasts = known.since + AGREES_WITHIN < now && known.turns >= TURNS_TO_NOTICE;
-            (lasts && !std::mem::replace(&mut known.is_reported, true)).then_some(what)
-        });
-        lasting.collect()
+        wrong
+            .into_iter()
+            .filter_map(|(route, what)| {
+                let new = Disagreement { since: now, turns: 0, is_reported: false };
+                let known = self.disagreements.entry(route).or_insert(new);
+                known.turns += 1;
+                let lasts = known.since + AGREES_WITHIN < now && known.turns >= TURNS_TO_NOTICE;
+                (lasts && !std::mem::replace(&mut known.is_reported, true)).then_some(what)
+            })
+            .collect()
     }
 }
 
@@ -118,6 +124,7 @@ impl HostHistory {
         let is_on = world.phase(name).is_some_and(Phase::in_cluster);
         let is_woken = turn.wakes(name);
         let is_sent_off = turn.powers_off(name);
+
         self.was_up = world.phase(name) == Some(Phase::Up);
         self.is_lost &= !is_on;
         self.woken_since = if !is_on && view.desired == Some(Wants::On) {
@@ -130,6 +137,7 @@ impl HostHistory {
         } else {
             None
         };
+
         let is_api_dead =
             self.was_up && world.host(name).is_some() && world.api_state(name) != ApiState::Answers;
         self.api_dead_since = is_api_dead.then(|| self.api_dead_since.unwrap_or(now));
@@ -150,6 +158,7 @@ impl HostHistory {
         // A machine does not tell how it went off either, and `spot` must say so.
         let admits_crash = world.host(name).is_none()
             && view.reasons.iter().any(|reason| reason.sentence.contains("crashed"));
+
         if is_down && (is_unclear_alone || admits_crash) {
             Health::Undecided
         } else if self.is_lost {
@@ -185,6 +194,7 @@ fn of_host(host: &HostView, health: Health, published: &Published) -> Option<Str
                 ConfigRose | GuestLeftPaused | HookFailed | NotReady | RightMissing | PlugOff
             )
     });
+
     match (health, monitor_answer(name.as_str(), published, None)) {
         (Health::Fine, MonitorAnswer::Faults(faults)) if !has_other_fault => {
             Some(format!("/ok/{name} is 503, but the host is fine: {faults:?}"))
@@ -204,6 +214,7 @@ fn of_guest(
     let vmid = guest.vmid;
     let run = turn.world.guest(vmid)?.run;
     let host_has_failed = matches!(host, Health::Lost | Health::FailsToWake);
+
     let what = match (monitor_answer(&vmid.to_string(), turn.published, None), run) {
         (MonitorAnswer::Faults(faults), GuestRunState::Running) if host == Health::Fine => {
             format!("is 503, but the guest runs: {faults:?}")

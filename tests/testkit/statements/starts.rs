@@ -35,6 +35,7 @@ impl GuestStarts {
             }
         }
         self.requested.retain(|vmid, at| now < *at + STARTS_WITHIN || is_left_waiting(*vmid, turn));
+
         let guests = turn.published.status.guests.iter().chain(&turn.published.stopped);
         // An outage that overrides leases keeps a guest off on purpose.
         let is_rested = |guest: &GuestView| {
@@ -44,11 +45,13 @@ impl GuestStarts {
         let is_drained = |guest: &GuestView| {
             turn.published.status.hosts.iter().any(|host| host.name == guest.host && host.draining)
         };
-        let asked = guests
+
+        self.waiting = guests
             .filter(|guest| guest.asked.is_some() && !is_rested(guest) && !is_drained(guest))
-            .map(|guest| guest.vmid);
-        let since = |vmid| (vmid, self.waiting.get(&vmid).copied().unwrap_or(now));
-        self.waiting = asked.filter(|vmid| is_left_waiting(*vmid, turn)).map(since).collect();
+            .map(|guest| guest.vmid)
+            .filter(|vmid| is_left_waiting(*vmid, turn))
+            .map(|vmid| (vmid, self.waiting.get(&vmid).copied().unwrap_or(now)))
+            .collect();
     }
 
     /// Whether this guest is still wanted, and its start has failed or has not come.

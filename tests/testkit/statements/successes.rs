@@ -32,6 +32,7 @@ fn is_achieved(command: &CommandView, world: &World) -> bool {
     let is_machine = world.host(host).is_none();
     let mut running =
         world.guests().filter(|guest| guest.host == *host && guest.run == GuestRunState::Running);
+
     match (command.want, command.guest) {
         (CommandWant::Up, Some(vmid)) => running.any(|guest| guest.vmid == vmid),
         (CommandWant::Up, None) => {

@@ -75,6 +75,7 @@ impl AnnouncedTimes {
         if status.mode != ModeCode::Act || !is_clock_right {
             return Vec::new();
         }
+
         // The outlook is read only once for a window, so not before the cluster is known.
         let knows_cluster = *self.first_turn.get_or_insert(now) + NOTICED_WITHIN <= now;
         let mut wrong = Vec::new();
@@ -88,6 +89,7 @@ impl AnnouncedTimes {
                 claims.retain(|claim| now < claim.time);
                 times.note_claims(&claims, host, turn);
             }
+
             wrong.extend(times.judge(host, turn, &mut self.counts));
             times.announced.retain(|(_, time), _| now <= *time + TOLERANCE);
         }
@@ -115,10 +117,12 @@ impl HostTimes {
         } else if self.left_open != host.reasons_end() {
             left_open = claims::doubted_power_off(host, published);
         }
+
         if left_open.is_some() && self.left_open != left_open {
             self.left_open = left_open;
             counts.without_time += 1;
         }
+
         // A host that stays on for its vote or for another window goes off at another occasion.
         let time = time.filter(|time| Some(*time) == closes)?;
         Some(Claim { kind: Kind::OffAfterWindowAt, time, heard_after: Duration::ZERO })
@@ -138,6 +142,7 @@ impl HostTimes {
             known.is_withdrawn |= is_withdrawn;
             known.is_withdrawn &= !is_shown;
         }
+
         for claim in claims {
             let heard_from = replaced.get(&claim.kind).copied().unwrap_or(now + claim.heard_after);
             let known = self
@@ -161,7 +166,9 @@ impl HostTimes {
             match verdict {
                 Verdict::Kept => counts.kept += 1,
                 Verdict::Excused => counts.excused += 1,
-                Verdict::Broken => drop(broken.insert(kind, known.describe(host, turn.world))),
+                Verdict::Broken => {
+                    broken.insert(kind, known.describe(host, turn.world));
+                }
             }
         }
         broken.into_values().collect()
