@@ -89,6 +89,7 @@ pub fn desires(
     let quorum_hosts = votes::quorum_hosts(facts);
     let hosts: BTreeSet<&HostName> =
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
+
     let mut desired = BTreeMap::new();
     let mut ends = BTreeMap::new();
     for host in hosts {
@@ -96,10 +97,12 @@ pub fn desires(
             leases: lease::active_with_ends(facts, host),
             ..DesiredState::without_reasons(facts, host)
         };
+
         if facts.policy.host(host).is_some() && !state.off_for_test_wake {
             state.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             state.reasons.extend(quorum_hosts.reason(facts, host));
             state.reasons.extend(idle::reason(facts, host));
+
             let last_announced = last_announced_end(facts, host, before.get(host).copied());
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
                 notice::end_of_stand_in(facts, host, &state, last_announced)
@@ -110,8 +113,10 @@ pub fn desires(
                 (end.had_vote || quorum_hosts.keeps_on(host)) && facts.ledger.host(host).member;
             ends.insert(host.clone(), AnnouncedEnd { had_vote, ..end });
         }
+
         desired.insert(host.clone(), state);
     }
+
     (desired, ends, quorum_hosts)
 }
 
@@ -126,6 +131,7 @@ fn last_announced_end(
     let Some(postponed) = facts.ledger.uses.postponed.get(host) else {
         return before.map(|end| restart_notice_after_manual_stop(facts, host, end));
     };
+
     let before = before.unwrap_or_default();
     Some(AnnouncedEnd { at: before.at.or(Some(postponed.due)), ..before })
 }
@@ -143,6 +149,7 @@ fn restart_notice_after_manual_stop(
     if facts.now < due || facts.ledger.host(host).drained().is_some() {
         return end;
     }
+
     let could_keep_host_on = |guest: &Guest<'_>| {
         !guest.may_sleep_with_host() && !guest.has_schedule() && !guest.preemptible()
     };
@@ -160,6 +167,7 @@ fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     if !facts.is_always_on(host) {
         return Vec::new();
     }
+
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::AlwaysOn, coded!(REASONS, "always_on"), since);
     vec![Reason { guests: GuestScope::All, ..reason }]

@@ -61,6 +61,7 @@ impl<'a> UseCriteria<'a> {
         };
         let quiet_for =
             settings.and_then(|settings| settings.quiet_for).or(idle.map(|idle| idle.lasts));
+
         UseCriteria {
             thresholds,
             condition: settings.and_then(|settings| settings.when.as_ref()),
@@ -156,8 +157,10 @@ pub(super) fn use_state_from(
     let (Some(record), Some(run)) = (record, guest.record.runs()) else {
         return UseState::Unused;
     };
+
     let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
     let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
+
     // While measurements are missing, the guest counts as possibly in use, so that its host does
     // not begin to sleep. A drain or power-off that has begun is not called off for that.
     let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
@@ -202,13 +205,16 @@ pub fn burst_watch(
     if !delays_ends || thresholds(facts, guest).is_none() {
         return None;
     }
+
     let after_start = facts.ledger.started.map(|at| (at + WATCHES_FOR, Unwatched::ServiceStarted));
     // A backup that still runs keeps the host on by itself.
     if guest.locked_by_backup() {
         return after_start;
     }
-    let backup_ended = record.and_then(|record| record.backup_ended);
-    let after_backup = backup_ended.map(|at| (at + WATCHES_FOR, Unwatched::BackedUp));
+
+    let after_backup = record
+        .and_then(|record| record.backup_ended)
+        .map(|at| (at + WATCHES_FOR, Unwatched::BackedUp));
     after_start.max(after_backup)
 }
 
@@ -246,6 +252,7 @@ pub fn observe(
 ) -> GuestActivity {
     let now = seen.at.civil;
     let mut activity = before.clone();
+
     if seen.guests.is_empty() && !seen.is_complete() {
         let of_guests = activity.guests.values_mut().chain(activity.without_sending.values_mut());
         for record in of_guests.chain(activity.hosts.values_mut()) {
@@ -253,16 +260,21 @@ pub fn observe(
         }
         return activity;
     }
-    let suspended = seen.guests.iter().filter(|(_, guest)| guest.status.is_suspended());
-    activity.suspended = suspended
+
+    activity.suspended = seen
+        .guests
+        .iter()
+        .filter(|(_, guest)| guest.status.is_suspended())
         .map(|(vmid, _)| (*vmid, before.suspended.get(vmid).copied().unwrap_or(now)))
         .collect();
+
     activity.guests.clear();
     activity.without_sending.clear();
     activity.hosts.clear();
     if !may_any_use_matter(policy, ledger) {
         return activity;
     }
+
     let facts = Facts::new(policy, seen, ledger, now);
     observe_guests(&facts, before, &mut activity);
     observe_hosts(&facts, before, &mut activity);
@@ -286,12 +298,14 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
         };
         let min_sent_rate = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
         let record = next_guest_record(facts, guest, previous, min_sent_rate);
+
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
         if is_quiet && !may_have_missed_a_burst(facts, guest, &record) {
             continue;
         }
         activity.guests.insert(guest.vmid, record);
+
         // A second record ignores the outgoing traffic, to show whether that is the only load.
         if min_sent_rate.is_some() {
             let only_sends = sending(facts, guest).and_then(Sending::alone_since).is_some();
@@ -311,6 +325,7 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
 fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut GuestActivity) {
     for host in facts.policy.hosts().keys().filter(|host| facts.ledger.host(host).member) {
         let Some(idle) = idle_rule(facts, host) else { continue };
+
         let previous = match before.hosts.get(host) {
             Some(record) => *record,
             None => record_from_journal(facts.ledger.uses.hosts.get(host).copied(), facts.now),
@@ -355,6 +370,7 @@ pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     // `spot down --guest` asks before it stops a guest in use.
     let is_watched = idle_rule(facts, &guest.host).is_some() || guest.record.started_on_request;
     let Some(rule) = guest.rule else { return is_watched };
+
     let sleeps_with_host = rule.otherwise.interrupts() && !facts.is_always_on(&guest.host);
     let restarts = rule.restart && guest.kind == GuestKind::Ct;
     let may_be_interrupted = sleeps_with_host || restarts || guest.has_schedule();
@@ -371,6 +387,7 @@ fn guest_record_from_journal(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) 
         && guest.record.brought_up.is_some_and(|brought| brought.used);
     let last_use = ledger.uses.guests.get(&guest.vmid).copied();
     let mut record = record_from_journal(last_use.or(was_used.then_some(LastUse::Ongoing)), now);
+
     // Since its own start, the service has seen for itself whether there was a spike.
     if let Some(&spike) = ledger.uses.spikes.get(&guest.vmid)
         && Some(spike) < ledger.started
@@ -407,6 +424,7 @@ fn guest_sample(
     if is_off || is_stopping || guest.status.is_suspended() {
         return LoadSample::Quiet;
     }
+
     let criteria = UseCriteria::of(facts, guest);
     let by_signal = criteria.condition.map(|condition| signal_sample(facts, condition));
     let by_load = criteria
@@ -416,6 +434,7 @@ fn guest_sample(
     // only a sample that shows load is kept.
     let by_load =
         by_load.filter(|sample| *sample == LoadSample::Load || !is_starting(facts, guest));
+
     match (by_signal, by_load) {
         // A signal that holds, or that cannot be read, decides whatever the load is.
         (Some(decisive @ (LoadSample::Use | LoadSample::Unreadable)), _) => decisive,
@@ -432,6 +451,7 @@ fn signal_sample(facts: &Facts<'_>, condition: &Condition) -> LoadSample {
     if signal.fault.is_some() {
         return LoadSample::Unreadable;
     }
+
     let Some((reading, _)) = &signal.last else { return LoadSample::Awaited };
     match condition.holds(reading) {
         Some(true) => LoadSample::Use,
@@ -451,6 +471,7 @@ fn load_sample(
         return LoadSample::Unmeasured;
     }
     let Some(cpu) = guest.cpu else { return LoadSample::Unmeasured };
+
     let may_include_a_copy = previous.sample == LoadSample::Unmeasured
         || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
     let traffic = if may_include_a_copy { None } else { guest.traffic };
@@ -460,6 +481,7 @@ fn load_sample(
     if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
     }
+
     let needs_rate = thresholds.bytes_per_second.is_some() && guest.traffic.is_some();
     if needs_rate && rate.is_none() { LoadSample::Awaited } else { LoadSample::Quiet }
 }
@@ -487,6 +509,7 @@ fn host_sample(
     if facts.ledger.host(host).ready.is_none_or(|ready| facts.now < ready + BUSY_STARTING_FOR) {
         return LoadSample::Quiet;
     }
+
     let Some(cpu) = facts.seen.hosts.get(host).and_then(|host| host.cpu) else {
         return LoadSample::Use;
     };
@@ -497,6 +520,7 @@ fn host_sample(
         .map(|cpu| cpu.used_millicores)
         .sum();
     let used_millicores = cpu.used_millicores.saturating_sub(guest_millicores);
+
     let share = load::share(Cpu { used_millicores, ..cpu });
     if idle_thresholds(idle).is_load(share, 0.0) { LoadSample::Use } else { LoadSample::Quiet }
 }
@@ -522,6 +546,7 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
             entries.push(use_changed(&guest.host, Some(*vmid), last));
         }
     }
+
     for (host, record) in &facts.seen.activity.hosts {
         if facts.ledger.host(host).member
             && let Some(last) = change_of_use(record, journaled.hosts.get(host), facts.now)
@@ -529,6 +554,7 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
             entries.push(use_changed(host, None, last));
         }
     }
+
     entries
 }
 
@@ -548,6 +574,7 @@ fn change_of_use(
         }
         None => LastUse::Ended(record.last_use?),
     };
+
     let was_ongoing = journaled == Some(&LastUse::Ongoing);
     ((last == LastUse::Ongoing) != was_ongoing).then_some(last)
 }

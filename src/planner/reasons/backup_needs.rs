@@ -18,13 +18,16 @@ const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 
 /// The guests that serve a storage which `job` uses.
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
-    let servers = facts.dependencies.servers().filter_map(|(storage, vmid)| {
-        let server = facts.guest(vmid)?;
-        let is_used =
-            job.storage.as_ref() == Some(storage) || backs_up_disk_on(facts, job, server, storage);
-        is_used.then_some(server)
-    });
-    servers.collect()
+    facts
+        .dependencies
+        .servers()
+        .filter_map(|(storage, vmid)| {
+            let server = facts.guest(vmid)?;
+            let is_used = job.storage.as_ref() == Some(storage)
+                || backs_up_disk_on(facts, job, server, storage);
+            is_used.then_some(server)
+        })
+        .collect()
 }
 
 /// Whether `job` backs up a guest with a disk on this storage of `server`. The configurations on a
@@ -44,9 +47,14 @@ pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<G
     let Some((_, backups)) = facts.policy.backups(host).find(|(name, _)| *name == policy) else {
         return Vec::new();
     };
-    let jobs = facts.ledger.backups.jobs.iter();
-    let jobs = jobs.filter(|job| job.enabled && job.storage.as_ref() == Some(&backups.storage));
-    let mut servers = Vec::from_iter(jobs.flat_map(|job| servers_for(facts, job)));
+
+    let jobs = facts
+        .ledger
+        .backups
+        .jobs
+        .iter()
+        .filter(|job| job.enabled && job.storage.as_ref() == Some(&backups.storage));
+    let mut servers: Vec<_> = jobs.flat_map(|job| servers_for(facts, job)).collect();
     servers.retain(|server| server.preferred_hosts().contains(host));
     servers.sort_by_key(|server| server.vmid);
     servers.dedup_by_key(|server| server.vmid);
@@ -57,22 +65,27 @@ pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<G
 /// guests which its backups need serve when the jobs begin.
 pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
     let Some(first) = facts.next_opening(host) else { return Duration::ZERO };
-    let times = facts.policy.backups(host).filter_map(|(policy, backups)| {
-        let window = facts
-            .next_windows(host)
-            .iter()
-            .find(|window| window.for_backups && window.policy == policy)?;
-        let opens_later_by =
-            window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
-        let mut guests = guests_to_start(facts, host, policy);
-        guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
-        let resumed = resumed_for(facts, host, &backups.storage, is_hibernated_by_spot);
-        Some(
-            until_jobs_can_run(facts, host, guests, &resumed)
-                .saturating_sub(opens_later_by + backups.before),
-        )
-    });
-    times.max().unwrap_or_default()
+
+    facts
+        .policy
+        .backups(host)
+        .filter_map(|(policy, backups)| {
+            let window = facts
+                .next_windows(host)
+                .iter()
+                .find(|window| window.for_backups && window.policy == policy)?;
+            let opens_later_by =
+                window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
+            let mut guests = guests_to_start(facts, host, policy);
+            guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
+            let resumed = resumed_for(facts, host, &backups.storage, is_hibernated_by_spot);
+            Some(
+                until_jobs_can_run(facts, host, guests, &resumed)
+                    .saturating_sub(opens_later_by + backups.before),
+            )
+        })
+        .max()
+        .unwrap_or_default()
 }
 
 /// How long before a job of `policy` its `host` must be ready after a later sleep, when none of its
@@ -85,14 +98,18 @@ pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> D
         guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
     }
     guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none_or(|run| run.host == *host));
+
     let will_be_hibernated = |guest: Guest<'_>| {
         let hibernates = guest.rule.is_some_and(|rule| rule.otherwise.hibernates());
         is_hibernated_by_spot(guest) || (hibernates && guest.record.runs().is_some())
     };
-    let backups = facts.policy.backups(host).filter(|(name, _)| *name == policy);
-    let resumed = Vec::from_iter(
-        backups.flat_map(|(_, jobs)| resumed_for(facts, host, &jobs.storage, will_be_hibernated)),
-    );
+    let resumed: Vec<_> = facts
+        .policy
+        .backups(host)
+        .filter(|(name, _)| *name == policy)
+        .flat_map(|(_, jobs)| resumed_for(facts, host, &jobs.storage, will_be_hibernated))
+        .collect();
+
     until_jobs_can_run(facts, host, guests, &resumed)
 }
 
@@ -106,8 +123,13 @@ fn resumed_for(
     let resumes = |job: &BackupJob| {
         !facts.ledger.backups.stops_guests(job, host) && job.storage.as_deref() == Some(storage)
     };
-    let guests = facts.guests_on(host).filter(|guest| hibernated(*guest));
-    guests.filter(|guest| jobs_of(facts, *guest).any(resumes)).map(|guest| guest.vmid).collect()
+
+    facts
+        .guests_on(host)
+        .filter(|guest| hibernated(*guest))
+        .filter(|guest| jobs_of(facts, *guest).any(resumes))
+        .map(|guest| guest.vmid)
+        .collect()
 }
 
 /// The time from the boot of `host` until PVE's scheduler runs, these `guests` serve, and the
@@ -120,6 +142,7 @@ fn until_jobs_can_run(
 ) -> Duration {
     let needed = resumed.iter().flat_map(|vmid| facts.dependencies.transitive_needs_of(*vmid));
     guests.extend(needed.filter(|vmid| facts.guest(*vmid).is_some_and(|it| it.host == *host)));
+
     let resumes = if resumed.is_empty() { Duration::ZERO } else { GUEST_STARTS_IN };
     let servers = time_to_start(facts, &guests) + resumes;
     pve_startup_time(facts, host).map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN))
@@ -132,9 +155,14 @@ fn pve_startup_time(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
     if !has_guests {
         return None;
     }
-    let configs = facts.guests_on(host).filter_map(|guest| facts.seen.guest_facts(guest.vmid));
-    let delays = configs.filter(|config| config.onboot).filter_map(|config| config.startup_seconds);
-    let configured: u64 = delays.map(u64::from).sum();
+
+    let configured: u64 = facts
+        .guests_on(host)
+        .filter_map(|guest| facts.seen.guest_facts(guest.vmid))
+        .filter(|config| config.onboot)
+        .filter_map(|config| config.startup_seconds)
+        .map(u64::from)
+        .sum();
     Some(Duration::from_secs(configured.max(facts.ledger.host(host).startup_seconds)))
 }
 
@@ -158,6 +186,9 @@ fn guests_to_start(facts: &Facts<'_>, host: &HostName, policy: &str) -> BTreeSet
 
 /// How long it takes to start these guests, one after the other.
 fn time_to_start(facts: &Facts<'_>, guests: &BTreeSet<Vmid>) -> Duration {
-    let delays = guests.iter().map(|vmid| facts.seen.guest_facts(*vmid)?.startup_seconds);
-    delays.map(|delay| Duration::from_secs(delay.unwrap_or(0).into()).max(GUEST_STARTS_IN)).sum()
+    guests
+        .iter()
+        .map(|vmid| facts.seen.guest_facts(*vmid)?.startup_seconds)
+        .map(|delay| Duration::from_secs(delay.unwrap_or(0).into()).max(GUEST_STARTS_IN))
+        .sum()
 }

@@ -37,8 +37,7 @@ pub enum ResumeObstacle<'a> {
 
 /// The enabled jobs that back up `guest` on its present host.
 pub fn jobs_of<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> impl Iterator<Item = &'a BackupJob> {
-    let jobs = facts.ledger.backups.jobs.iter();
-    jobs.filter(move |job| {
+    facts.ledger.backups.jobs.iter().filter(move |job| {
         job.enabled && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
     })
 }
@@ -85,6 +84,7 @@ pub fn obstacle<'a>(
     } else {
         stop_job_near(facts, guest, at)
     };
+
     if let Some(stop_job) = stop_job {
         Some(ResumeObstacle::StopMode(stop_job))
     } else if guest.has_schedule() && guest.own_window_open_at(at).is_none() {
@@ -122,12 +122,16 @@ fn stop_job_near<'a>(facts: &Facts<'a>, guest: Guest<'_>, at: Timestamp) -> Opti
 
 /// A guest that `user` needs, that does not run, and that cannot simply be started beside it.
 fn unavailable_need(facts: &Facts<'_>, user: Guest<'_>, at: Timestamp) -> Option<Vmid> {
-    let needed = facts.dependencies.transitive_needs_of(user.vmid).into_iter();
-    let mut stopped =
-        needed.filter_map(|vmid| facts.guest(vmid)).filter(|needed| needed.record.runs().is_none());
-    let unavailable = stopped.find(|needed| {
-        let would_lose_work = needed.is_hibernated() && stop_job_near(facts, *needed, at).is_some();
-        needed.host != user.host || !needed.record.should_run() || would_lose_work
-    });
-    unavailable.map(|needed| needed.vmid)
+    facts
+        .dependencies
+        .transitive_needs_of(user.vmid)
+        .into_iter()
+        .filter_map(|vmid| facts.guest(vmid))
+        .filter(|needed| needed.record.runs().is_none())
+        .find(|needed| {
+            let would_lose_work =
+                needed.is_hibernated() && stop_job_near(facts, *needed, at).is_some();
+            needed.host != user.host || !needed.record.should_run() || would_lose_work
+        })
+        .map(|needed| needed.vmid)
 }

@@ -16,13 +16,14 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         return Vec::new();
     }
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
+
     // A host whose schedule is paused does not stay on to wait for the booking. It is woken again
     // in time.
     let soon = match paused(facts, host) {
         Some(_) => facts.lead(host),
         None => schedule::soon(facts, host, settings),
     };
-    let coming = bookings.iter().filter(|booking| booking.since <= facts.now + soon);
+
     let reason = |booked: &Lease| {
         let sentence = coded!(REASONS, "ahead/lease", by = booked.by);
         // A guest that is asked for starts with the lease itself.
@@ -33,7 +34,10 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
             ..Reason::new(ReasonSource::Use, sentence, booked.since)
         }
     };
-    coming
+
+    bookings
+        .iter()
+        .filter(|booking| booking.since <= facts.now + soon)
         .filter(|booking| outage::suspension(facts, host, booking).is_none())
         .map(reason)
         .collect()
@@ -51,6 +55,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             if is_unexpired && (is_drained_and_off || outage::keeps_off(facts, host)) {
                 continue;
             }
+
             if is_unexpired {
                 let tag = CommandTag { booked_from: Some(booked.since), ..booked.tag.clone() };
                 entries.push(booked.unbooked(host, "the booked time begins".to_owned()));

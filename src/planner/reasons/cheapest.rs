@@ -41,21 +41,24 @@ pub(crate) fn chosen(facts: &Facts<'_>) -> Vec<Entry> {
 
 /// Policies of `host` whose hours begin soon, or have begun, without prices.
 pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
-    let unpriced = |rule: &Rule| {
+    let block_of = |rule: &Rule| {
         let signal = rule.cheapest.as_ref()?;
         if !rule.hosts.contains(host) {
             return None;
         }
+
         let hours = windows(facts, rule)
             .filter_map(|window| rule.chosen(window))
             .find(|hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until)?;
         if hours.price.is_some() || begins_in_quiet_hours(facts, rule, hours.from) {
             return None;
         }
+
         let from = format!("{:.0}", hours.from);
         Some(blocked!("no_prices", policy = rule.name, signal, from).host(host))
     };
-    facts.policy.rules().iter().filter_map(unpriced).collect()
+
+    facts.policy.rules().iter().filter_map(block_of).collect()
 }
 
 /// Policies of `host` whose hours pass, or have just passed, while it is off.
@@ -63,8 +66,11 @@ pub fn lost(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     if facts.seen.is_member(host) {
         return Vec::new();
     }
-    let rules = facts.policy.rules().iter();
-    rules
+
+    facts
+        .policy
+        .rules()
+        .iter()
         .filter(|rule| rule.cheapest.is_some() && rule.hosts.contains(host))
         .filter_map(|rule| lost_hours(facts, rule, host))
         .collect()
@@ -78,10 +84,12 @@ fn lost_hours(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> Option<Blocked
         return passed_while_service_was_down(facts, rule, host)
             .then(|| blocked!("hours_lost/down", host, policy));
     };
+
     if let Some(outage) = outage::against_use(facts, host, None) {
         let condition = outage.condition;
         return Some(blocked!("hours_lost", host, policy, condition).until(hours.closes));
     }
+
     let is_kept_quiet = facts.policy.quiet_now(host, facts.now).is_some()
         && begins_in_quiet_hours(facts, rule, hours.opens);
     is_kept_quiet.then(|| blocked!("hours_lost/quiet", host, policy).until(hours.closes))
@@ -92,12 +100,14 @@ fn passed_while_service_was_down(facts: &Facts<'_>, rule: &Rule, host: &HostName
     let (Some(stopped), Some(started)) = (facts.ledger.noted_before, facts.ledger.started) else {
         return false;
     };
+
     let has_just_started = facts.now < started + MISSED_HOURS_RETENTION;
     let host_was_already_off = facts.ledger.host(host).since <= Some(stopped);
     let policy_was_in_force = facts.ledger.policy_in_force_since() <= Some(stopped);
     if !(has_just_started && host_was_already_off && policy_was_in_force) {
         return false;
     }
+
     let (_, next_hours) = rule.open_at(stopped);
     next_hours.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
 }
@@ -110,8 +120,11 @@ fn begins_in_quiet_hours(facts: &Facts<'_>, rule: &Rule, from: Timestamp) -> boo
 
 /// The quiet hours of the hosts of `rule` in this time.
 fn quiet_hours(facts: &Facts<'_>, rule: &Rule, from: Timestamp, end: Timestamp) -> Vec<Opening> {
-    let hosts = rule.hosts.iter().filter_map(|host| facts.policy.host(host));
-    hosts.flat_map(|host| stretches::between(&host.quiet, from, end)).collect()
+    rule.hosts
+        .iter()
+        .filter_map(|host| facts.policy.host(host))
+        .flat_map(|host| stretches::between(&host.quiet, from, end))
+        .collect()
 }
 
 fn is_quiet(quiet: &[Opening], at: Timestamp) -> bool {
@@ -132,6 +145,7 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
     if is_unread || current.is_some_and(|hours| hours.from <= facts.now + WAKE_LEAD_TIME) {
         return None;
     }
+
     let hours_from = |from: Timestamp, price: Option<f64>| Hours {
         policy: rule.name.clone(),
         window: window.opens,
@@ -139,6 +153,7 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
         until: from + length,
         price: price.map(|price| ((price * 1e4).round() / 1e4).to_string()),
     };
+
     let earliest = window.opens.max(facts.now);
     let closes = window.closes?;
     let quiet = quiet_hours(facts, rule, window.opens, closes);
@@ -148,11 +163,16 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
         if current.is_some() || facts.now + REPORTED_BEFORE < window.opens {
             return None;
         }
-        let starts = quiet.iter().filter_map(|period| period.closes).chain([window.opens]);
-        let first =
-            starts.filter(|from| *from + length <= closes && !is_quiet(&quiet, *from)).min();
+
+        let first = quiet
+            .iter()
+            .filter_map(|period| period.closes)
+            .chain([window.opens])
+            .filter(|from| *from + length <= closes && !is_quiet(&quiet, *from))
+            .min();
         return Some(hours_from(first.unwrap_or(window.opens), None));
     };
+
     // After a restart the list may no longer cover the current choice, which then stays.
     let current_is_as_good = current.is_some_and(|hours| {
         hours.price.is_some()
@@ -180,10 +200,16 @@ fn cheapest(
     starts.retain(|from| earliest <= *from && *from + length <= closes && !is_quiet(quiet, *from));
     starts.sort_unstable();
     starts.dedup();
-    let priced = starts.into_iter().filter_map(|from| Some((from, mean(list, from, length)?)));
-    priced.reduce(|(best_from, best_price), (from, price)| {
-        if price < best_price - PRICE_TOLERANCE { (from, price) } else { (best_from, best_price) }
-    })
+
+    starts.into_iter().filter_map(|from| Some((from, mean(list, from, length)?))).reduce(
+        |(best_from, best_price), (from, price)| {
+            if price < best_price - PRICE_TOLERANCE {
+                (from, price)
+            } else {
+                (best_from, best_price)
+            }
+        },
+    )
 }
 
 /// The mean price in this time; `None` unless the list covers all of it.
@@ -196,6 +222,7 @@ fn mean(list: &[Period], from: Timestamp, length: Duration) -> Option<f64> {
         covered += part;
         sum += period.value * part.as_secs_f64();
     }
+
     (covered == length).then(|| sum / length.as_secs_f64())
 }
 
@@ -219,11 +246,13 @@ mod tests {
                 value: by_minute[usize::try_from(quarter).unwrap() * 15],
             };
             let list: Vec<Period> = (0..12).map(period).collect();
+
             let opens = random.usize(..40);
             let length = random.usize(1..100);
             let closes = random.usize(140..180);
             let sum = |from: &usize| by_minute[*from..from + length].iter().sum::<f64>() as i64;
             let first = (opens..=closes - length).min_by_key(sum).unwrap();
+
             let minutes = Duration::from_mins(length as u64);
             let found = cheapest(&list, at(opens as u64), at(closes as u64), minutes, &[]).unwrap();
             assert_eq!(found.0, at(first as u64), "{length} min in {opens}..{closes} of {list:?}");
@@ -235,6 +264,7 @@ mod tests {
         let period = |from, until, value| Period { from: at(from), until: at(until), value };
         let list = [period(0, 30, 1.0), period(60, 120, 5.0)];
         let hour = Duration::from_hours(1);
+
         assert_eq!(cheapest(&list, at(0), at(240), hour, &[]), Some((at(60), 5.0)));
         assert_eq!(cheapest(&list, at(0), at(100), hour, &[]), None);
     }

@@ -34,6 +34,7 @@ pub fn by_watts_or_tier<'h>(
         (_, Some(Tier::High)) => HIGH_TIER,
         (_, Some(Tier::Low | Tier::Medium) | None) => 1,
     };
+
     hosts.iter().map(|host| (*host, cost(host))).collect()
 }
 

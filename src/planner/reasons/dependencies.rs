@@ -54,13 +54,17 @@ struct Providers {
 
 impl Providers {
     fn named(needed: &NeededGuest, guests: &[GuestSetup<'_>]) -> Providers {
-        let found = guests.iter().filter(|guest| needed.is(guest.vmid, guest.name));
-        let bearers = Vec::from_iter(found.map(|guest| guest.bearer));
+        let bearers: Vec<_> = guests
+            .iter()
+            .filter(|guest| needed.is(guest.vmid, guest.name))
+            .map(|guest| guest.bearer)
+            .collect();
         let meant = meant_among(&bearers);
         let candidates = bearers.iter().map(|bearer| bearer.vmid).collect();
         let running = bearers.iter().filter(|bearer| bearer.service == Service::Running);
+
         Providers {
-            meant: Vec::from_iter(meant),
+            meant: meant.into_iter().collect(),
             running: running.map(|bearer| bearer.vmid).collect(),
             unknown: meant.is_none().then(|| UnknownNeed { needed: needed.clone(), candidates }),
         }
@@ -68,14 +72,18 @@ impl Providers {
 
     /// Several guests may serve one storage together, but not a guest and its copy.
     fn of_storage(servers: &[GuestSetup<'_>]) -> Providers {
-        let names = servers.iter().filter_map(|server| match server.name {
-            Some(name) if !server.rule.is_some_and(is_by_vmid) => {
-                (!is_unused_copy(server, servers)).then(|| NeededGuest::Name(name.to_owned()))
-            }
-            Some(_) | None => Some(NeededGuest::Number(server.vmid)),
-        });
+        let names: BTreeSet<_> = servers
+            .iter()
+            .filter_map(|server| match server.name {
+                Some(name) if !server.rule.is_some_and(is_by_vmid) => {
+                    (!is_unused_copy(server, servers)).then(|| NeededGuest::Name(name.to_owned()))
+                }
+                Some(_) | None => Some(NeededGuest::Number(server.vmid)),
+            })
+            .collect();
+
         let mut providers = Providers::default();
-        for name in BTreeSet::from_iter(names) {
+        for name in names {
             let Providers { meant, running, unknown } = Providers::named(&name, servers);
             providers.meant.extend(meant);
             providers.running.extend(running);
@@ -87,9 +95,11 @@ impl Providers {
 
 /// Whether a server is out of service, while another one with its MAC address is in service.
 fn is_unused_copy(server: &GuestSetup<'_>, servers: &[GuestSetup<'_>]) -> bool {
-    let mut in_service = servers.iter().filter(|other| other.bearer.service != Service::Off);
     server.bearer.service == Service::Off
-        && in_service.any(|other| !other.macs.is_disjoint(server.macs))
+        && servers
+            .iter()
+            .filter(|other| other.bearer.service != Service::Off)
+            .any(|other| !other.macs.is_disjoint(server.macs))
 }
 
 /// Whether any rule says that guests depend on each other.
@@ -103,21 +113,27 @@ impl Dependencies {
         if !are_declared(policy) {
             return Dependencies::default();
         }
+
         let matcher = policy.matcher();
-        let guests = seen.guests.iter().filter(|(_, guest)| !guest.template);
-        let setups = guests.map(|(vmid, guest)| {
-            let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
-            let storages = seen.guest_facts(*vmid).map(|config| &config.needed);
-            GuestSetup {
-                vmid: *vmid,
-                name: traits.name,
-                bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid)),
-                macs: macs_of(seen, ledger, *vmid),
-                rule: matcher.rule(&traits),
-                storages,
-            }
-        });
-        Dependencies::between(&Vec::from_iter(setups))
+        let setups: Vec<_> = seen
+            .guests
+            .iter()
+            .filter(|(_, guest)| !guest.template)
+            .map(|(vmid, guest)| {
+                let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
+                let storages = seen.guest_facts(*vmid).map(|config| &config.needed);
+                GuestSetup {
+                    vmid: *vmid,
+                    name: traits.name,
+                    bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid)),
+                    macs: macs_of(seen, ledger, *vmid),
+                    rule: matcher.rule(&traits),
+                    storages,
+                }
+            })
+            .collect();
+
+        Dependencies::between(&setups)
     }
 
     pub fn between(guests: &[GuestSetup<'_>]) -> Dependencies {
@@ -131,6 +147,7 @@ impl Dependencies {
             .iter()
             .map(|(storage, guests)| (*storage, Providers::of_storage(guests)))
             .collect();
+
         let mut dependencies = Dependencies::default();
         // A rule may cover thousands of guests, so each name is looked up once.
         let mut by_name: BTreeMap<&NeededGuest, Providers> = BTreeMap::new();
@@ -141,12 +158,14 @@ impl Dependencies {
                     by_name.entry(needed).or_insert_with(|| Providers::named(needed, guests));
                 dependencies.add(user.vmid, providers);
             }
+
             for providers in
                 user.storages.into_iter().flatten().filter_map(|name| servers.get(name))
             {
                 dependencies.add(user.vmid, providers);
             }
         }
+
         dependencies.servers = servers
             .into_iter()
             .map(|(storage, providers)| (storage.clone(), providers.meant))
@@ -159,12 +178,14 @@ impl Dependencies {
             self.needed.entry(user).or_default().insert(*needed);
             self.users.entry(*needed).or_default().insert(user);
         }
+
         // A server does not use its own copy.
         if !providers.running.contains(&user) {
             for running in &providers.running {
                 self.users.entry(*running).or_default().insert(user);
             }
         }
+
         if let Some(unknown) = &providers.unknown {
             self.unknown.entry(user).or_insert_with(|| unknown.clone());
         }
@@ -213,8 +234,9 @@ impl Dependencies {
 
     /// The storages that guests serve, each with such a guest. Copies are left out.
     pub fn servers(&self) -> impl Iterator<Item = (&String, Vmid)> {
-        let storages = self.servers.iter();
-        storages.flat_map(|(storage, servers)| servers.iter().map(move |vmid| (storage, *vmid)))
+        self.servers
+            .iter()
+            .flat_map(|(storage, servers)| servers.iter().map(move |vmid| (storage, *vmid)))
     }
 
     /// Guests that need one which the cluster does not show, or which cannot be told from another.
@@ -232,20 +254,31 @@ mod tests {
 
     /// Guests 100 and up, each with its name, the keys of its rule and its storage.
     fn dependencies(guests: &[(&str, &str, &str)]) -> Dependencies {
-        let rules = guests.iter().map(|(_, keys, _)| format!("{{ match: {{ tag: a }}, {keys} }}"));
-        let rules = Vec::from_iter(rules).join(", ");
+        let rules = guests
+            .iter()
+            .map(|(_, keys, _)| format!("{{ match: {{ tag: a }}, {keys} }}"))
+            .collect::<Vec<_>>()
+            .join(", ");
         let policy = must_read(&format!("hosts: {{ a: {{ tier: low }} }}\nguests: [{rules}]"));
-        let storages = Vec::from_iter(guests.iter().map(|guest| BTreeSet::from([guest.2.into()])));
+
+        let storages: Vec<_> =
+            guests.iter().map(|guest| BTreeSet::from([guest.2.into()])).collect();
         let macs = BTreeSet::new();
-        let setups = guests.iter().zip(100..).enumerate().map(|(at, (guest, vmid))| GuestSetup {
-            vmid: Vmid(vmid),
-            name: Some(guest.0),
-            bearer: Bearer { vmid: Vmid(vmid), claim: Claim::New, service: Service::Running },
-            macs: &macs,
-            rule: policy.guest_rules().get(at),
-            storages: storages.get(at),
-        });
-        Dependencies::between(&Vec::from_iter(setups))
+        let setups: Vec<_> = guests
+            .iter()
+            .zip(100..)
+            .enumerate()
+            .map(|(index, (guest, vmid))| GuestSetup {
+                vmid: Vmid(vmid),
+                name: Some(guest.0),
+                bearer: Bearer { vmid: Vmid(vmid), claim: Claim::New, service: Service::Running },
+                macs: &macs,
+                rule: policy.guest_rules().get(index),
+                storages: storages.get(index),
+            })
+            .collect();
+
+        Dependencies::between(&setups)
     }
 
     fn numbers(guests: impl IntoIterator<Item = Vmid>) -> Vec<u32> {
@@ -260,6 +293,7 @@ mod tests {
             ("web", "needs: [db, cache, 100]", "local"),
             ("blog", "needs: 102", "local"),
         ]);
+
         assert_eq!(numbers(found.needs_of(Vmid(100))), [0; 0]);
         assert_eq!(numbers(found.users_of(Vmid(100))), [101, 102]);
         assert_eq!(numbers(found.transitive_needs_of(Vmid(103))), [100, 101, 102]);
@@ -276,6 +310,7 @@ mod tests {
             ("db", "restart: true", "tank"),
             ("web", "needs: nas", "local"),
         ]);
+
         for (server, user) in [(Vmid(100), Vmid(102)), (Vmid(101), Vmid(103))] {
             assert_eq!(found.needs_of(user).count(), 0);
             assert_eq!(found.unknown_needs()[&user].candidates, [Vmid(100), Vmid(101)]);
@@ -291,6 +326,7 @@ mod tests {
             ("router", "restart: true", "local"),
             ("web", "needs: dns", "local"),
         ]);
+
         assert_eq!(numbers(found.circle_of(Vmid(101))), [100, 101]);
         assert_eq!(
             numbers((100..104).map(Vmid).filter(|vmid| found.is_in_circle(*vmid))),

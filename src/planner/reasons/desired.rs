@@ -88,6 +88,7 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
         {
             end.at = end.at.map(|at| at.min(booking.from));
         }
+
         let (Entry::ScheduleResumed { host, .. }
         | Entry::LeaseEnded { host, .. }
         | Entry::BookingEnded { host, .. }
@@ -110,6 +111,7 @@ impl DesiredState {
         let drained = facts.ledger.host(host).drained();
         let pauses = pauses(facts, host);
         let timed = pauses.first().filter(|pause| pause.rank == Rank::TimedDown);
+
         DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
@@ -203,11 +205,13 @@ impl DesiredState {
         let reasons = strongest.into_iter().chain(others).map(ReasonText::from);
         let set_aside = self.left_alone.iter().chain(&self.drained).cloned();
         let mut texts: Vec<ReasonText> = set_aside.chain(reasons).collect();
+
         texts.extend(self.pauses.iter().map(|pause| self.describe_pause(pause)));
         texts.extend(self.paused_by_signal.clone());
         if self.off_for_test_wake {
             texts.push(ReasonText::new(coded!(REASONS, "proving")));
         }
+
         if texts.is_empty() {
             texts.push(ReasonText::new(coded!(REASONS, "nothing")));
         }
@@ -217,6 +221,7 @@ impl DesiredState {
     fn describe_shutdown(&self, pause: &ActivePause) -> (&'static str, String) {
         let drops_at = if self.drained.is_none() { pause.drops_at() } else { None };
         let drops_at = drops_at.map(|at| format!("{at:.0}"));
+
         if self.may_have_crashed {
             return match drops_at {
                 Some(at) => coded!(REASONS, "shut_by_hand/machine_at_first", at),
@@ -246,6 +251,7 @@ impl DesiredState {
         {
             sentence = format!("{sentence}, which makes it {delay}");
         }
+
         // While it is drained, no window wakes it.
         let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();
         let until = if has_end { pause.until } else { None };

@@ -33,6 +33,7 @@ pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) 
         lease.guest.map_or_else(|| "this host".to_owned(), |guest| format!("guest {guest}"));
     let since = format!("{:.0}", lease.since);
     let idle = about(idle);
+
     match facts.ledger.door_clients.of(&lease.by).and_then(|clients| clients.opened_by) {
         Some(Caller { client, port: Some(port) }) => {
             coded!(REASONS, "door/port", client, port, target, since, idle)
@@ -64,6 +65,7 @@ fn end_of_use(facts: &Facts<'_>, name: &str) -> Option<Entry> {
         outage::affecting(facts, host, guest).is_some()
     });
     let is_over = is_on_battery || until.is_none_or(|until| facts.has_expired(until));
+
     is_over.then(|| Entry::DoorQuiet {
         battery: is_on_battery,
         door: name.to_owned(),
@@ -113,11 +115,13 @@ mod tests {
         let lease = Lease { by: by.clone(), origin, guest: Some(Vmid(200)), ..Lease::default() };
         let mut ledger = Ledger::default();
         crate::detect::apply(&mut ledger, now.civil, &lease.granted(&"host1".into())).unwrap();
+
         for (guest, ends) in [(200, false), (201, true)] {
             let mut door = Door::new(DoorTarget::Guest(Vmid(guest)), Duration::from_secs(1_200));
             door.asked = Some(now.civil);
             let mut seen = Observation::blank(now);
             seen.doors.insert(by.clone(), door);
+
             let over = ended_uses(&Facts::new(&policy, &seen, &ledger, now.civil));
             assert_eq!(!over.is_empty(), ends, "guest {guest}: {over:?}");
         }

@@ -54,12 +54,14 @@ pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
         (DoorTarget::Guest(_), Some(guest)) => &guest.host,
         (DoorTarget::Guest(_) | DoorTarget::GuestNamed(_), _) => return Sleep::Unknown,
     };
+
     if seen.is_member(host) {
         let status = guest.map(|guest| &guest.status);
         let is_off =
             status.is_some_and(|status| *status == RunState::Stopped || status.is_suspended());
         return if is_off { Sleep::Off } else { Sleep::MayRun };
     }
+
     match ledger.host(host).presence() {
         Presence::Off | Presence::Unseen if seen.is_absent(host) => Sleep::Off,
         Presence::Lost => Sleep::Lost,
@@ -82,6 +84,7 @@ pub fn sleeper(
         DoorTarget::Host(machine) => machine_network(name, machine, policy, seen)?,
     };
     let Some(Network { mut cards, addresses }) = network else { return Ok(None) };
+
     if let Some(mac) = configured.mac
         && door.guest().is_some()
     {
@@ -98,12 +101,14 @@ pub fn sleeper(
             ));
         }
     }
+
     let on_named_card =
         addresses.iter().filter(|(_, card)| configured.mac.is_none_or(|mac| mac == **card));
     let machine_address = machine_address(door, seen);
     let address =
         configured.address.or(machine_address).or(only(on_named_card.map(|(address, _)| *address)));
     let address = address.ok_or_else(|| blocked!("door_unusable/address", door = name))?;
+
     let mac = configured.mac.or(addresses.get(&address).copied()).or(only(cards.iter().copied()));
     let mac = mac.ok_or_else(|| blocked!("door_unusable/mac", door = name, address))?;
     cards.insert(mac);
@@ -121,6 +126,7 @@ pub fn wrong_address(
 ) -> Option<Blocked> {
     let address = sleeper.address;
     let own_address = door.own_address.as_ref()?;
+
     if let Some(guest) = door.guest()
         && let Ok(Some(network)) = guest_network(name, own_address, guest, seen, ledger)
         && let Some((configured, _)) = network
@@ -131,6 +137,7 @@ pub fn wrong_address(
         let configured = *configured;
         return Some(blocked!("door_address_wrong", door = name, address, configured));
     }
+
     let unanswered = ledger.door_clients.of(&Door::holder(name))?.unanswered?;
     (unanswered == address).then(|| blocked!("door_address_wrong/unanswered", door = name, address))
 }
@@ -166,12 +173,14 @@ fn guest_network(
             addresses: config.addresses.clone(),
         }));
     }
+
     let record = ledger.guest(guest);
     let is_fully_configured = configured.mac.is_some() && configured.address.is_some();
     if !record.macs.is_empty() || is_fully_configured {
         let addresses = record.addresses.clone();
         return Ok(Some(Network { cards: record.macs.clone(), addresses }));
     }
+
     if seen.is_absent(host) {
         return Err(blocked!("door_unusable/unread", door, number = guest, on = host));
     }
@@ -187,10 +196,12 @@ fn machine_network(
     let (Some(settings), Some(info)) = (policy.host(machine), seen.machines.get(machine)) else {
         return Ok(None);
     };
+
     let may_sleep = settings.tier != Tier::Low && info.stoppable;
     if may_sleep && settings.busy_while.is_empty() && !info.lists_tasks {
         return Err(blocked!("door_unusable/use_unseen", door, machine));
     }
+
     let cards = settings.macs.iter().copied().collect();
     Ok(Some(Network { cards, addresses: BTreeMap::new() }))
 }
@@ -219,6 +230,7 @@ pub fn woken_in_vain(
     let (Some(number), Some(clients)) = (door.guest(), ledger.door_clients.of(holder)) else {
         return Vec::new();
     };
+
     let is_worth_reporting = |wakes: &&WakesInVain| {
         let is_recent = now < wakes.last + NEEDLESS_WAKE_RETENTION;
         wakes.count >= MIN_REPORTED_UNUSED_WAKES
@@ -230,12 +242,15 @@ pub fn woken_in_vain(
     if reported.is_empty() {
         return Vec::new();
     }
+
     let facts = Facts::new(policy, seen, ledger, now);
     if facts.guest(number).is_some_and(|guest| !use_matters(&facts, guest)) {
         return Vec::new();
     }
-    let as_block = |wakes: &WakesInVain| {
-        blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
-    };
-    reported.into_iter().map(as_block).collect()
+    reported
+        .into_iter()
+        .map(|wakes: &WakesInVain| {
+            blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
+        })
+        .collect()
 }

@@ -43,6 +43,7 @@ impl DoorStop {
         let Some((host, at)) = last_stop(facts, door) else { return DoorStop::default() };
         let record = facts.ledger.host(host);
         let guest = door.guest().and_then(|vmid| facts.guest(vmid));
+
         let is_manual = door
             .guest()
             .is_some_and(|vmid| facts.ledger.guest(vmid).manual_stop_since(at).is_some());
@@ -52,6 +53,7 @@ impl DoorStop {
         let commanded_at = record.down_since().max(record.drained().map(|drain| drain.since));
         let paused_by_signal_at = facts.pausing_signal(host).map(|(_, _, record)| record.since);
         let use_ends = cut_off_until(facts, door, at);
+
         let (kind, cut_off_until) = if let Some(lost) = lost {
             (DoorStopKind::Lost, Some(lost.at + NOTICES_LOSS_WITHIN))
         } else if is_manual {
@@ -65,6 +67,7 @@ impl DoorStop {
         } else {
             (DoorStopKind::Ordinary, None)
         };
+
         DoorStop { kind, at: Some(at), cut_off_until }
     }
 }
@@ -83,6 +86,7 @@ fn last_stop<'a>(facts: &Facts<'a>, door: &'a Door) -> Option<(&'a HostName, Tim
         DoorTarget::GuestNamed(_) => return None,
         DoorTarget::Host(machine) => machine,
     };
+
     let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?;
     Some((host, off.gone.unwrap_or(off.at)))
 }

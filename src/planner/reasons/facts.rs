@@ -164,8 +164,10 @@ impl Deref for Guest<'_> {
 
 /// Whether the storage with this `name` is on a Proxmox Backup Server.
 pub fn is_pbs(seen: &Observation, name: &str) -> bool {
-    let mut listed = seen.storages.iter().filter(|storage| storage.name == name);
-    listed.any(|storage| storage.kind.as_deref() == Some("pbs"))
+    seen.storages
+        .iter()
+        .filter(|storage| storage.name == name)
+        .any(|storage| storage.kind.as_deref() == Some("pbs"))
 }
 
 struct Windows<'a> {
@@ -183,10 +185,11 @@ pub(super) fn next_windows<'a>(
     backups: &[BackupRun],
 ) -> Vec<ScheduledWindow<'a>> {
     let record = ledger.host(host);
-    let mut next = Vec::from_iter(policy.upcoming_windows(host, now, backups));
+    let mut next: Vec<_> = policy.upcoming_windows(host, now, backups).collect();
     if record.off_bookings.is_empty() {
         return next;
     }
+
     for end in record.off_bookings.iter().map(|off| off.until).filter(|end| now < *end) {
         for mut remainder in policy.scheduled(host, end, &[]) {
             remainder.opening.opens = end;
@@ -194,6 +197,7 @@ pub(super) fn next_windows<'a>(
         }
         next.extend(policy.upcoming_windows(host, end, backups));
     }
+
     next.retain(|window| record.booked_off_until(window.opening.opens).is_none());
     next.sort_by_key(|window| (window.policy, window.for_backups, window.opening.opens));
     next.dedup_by_key(|window| (window.policy, window.for_backups));
@@ -213,13 +217,18 @@ impl<'a> Facts<'a> {
             (host, Windows { open, next: next_windows(policy, ledger, host, now, &backups) })
         };
         let windows = policy.hosts().keys().map(windows_of).collect();
+
         let matcher = policy.matcher();
         let guest_with_rule = |(vmid, observed): (&Vmid, &'a ObservedGuest)| {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
             let traits = GuestTraits::of(*vmid, observed, || record.name.as_deref());
-            let doors = seen.doors.values().filter(|door| door.guest() == Some(*vmid));
-            let door = doors.map(DoorKind::of).max();
+            let door = seen
+                .doors
+                .values()
+                .filter(|door| door.guest() == Some(*vmid))
+                .map(DoorKind::of)
+                .max();
             let rule = matcher.rule(&traits);
             let is_backup_server =
                 rule.is_some_and(|rule| rule.serves.iter().any(|name| is_pbs(seen, name)));
@@ -231,6 +240,7 @@ impl<'a> Facts<'a> {
             .filter(|(_, observed)| !observed.template)
             .map(guest_with_rule)
             .collect();
+
         let leads = BTreeMap::new();
         let dependencies = Dependencies::of(policy, seen, ledger);
         Facts { policy, seen, ledger, now, backups, leads, dependencies, windows, guests }
@@ -365,6 +375,7 @@ impl<'a> Facts<'a> {
         if !self.policy.guest_rules().iter().any(|rule| rule.preemptible) {
             return (0, 0);
         }
+
         let is_being_started =
             |vmid: Vmid| self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
         let mut bytes = 0;
@@ -375,6 +386,7 @@ impl<'a> Facts<'a> {
                 millicores += guest.cpu.map_or(0, |cpu| cpu.used_millicores);
             }
         }
+
         (bytes, millicores)
     }
 

@@ -33,19 +33,27 @@ impl<'a> ForeignBackups<'a> {
     /// storage.
     pub fn spared_by(self, job: &BackupJob) -> BTreeSet<HostName> {
         let (Some(node), Some(storage)) = (&job.node, &job.storage) else { return BTreeSet::new() };
-        let others = self.policy.hosts().iter().filter(|(host, settings)| {
-            *host != node && settings.serves.is_empty() && self.has_own_job(host, storage)
-        });
-        let mut hosts = BTreeSet::from_iter(others.map(|(host, _)| host.clone()));
+
+        let mut hosts: BTreeSet<_> = self
+            .policy
+            .hosts()
+            .iter()
+            .filter(|(host, settings)| {
+                *host != node && settings.serves.is_empty() && self.has_own_job(host, storage)
+            })
+            .map(|(host, _)| host.clone())
+            .collect();
         // A hook script may need any host.
         if hosts.is_empty() || self.ledger.backups.has_script(job) {
             return BTreeSet::new();
         }
+
         let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
         // Any host may serve a shared storage that the policy does not name.
         if self.local_storage(storage, node).is_none() && !self.has_server(storage, &dependencies) {
             return BTreeSet::new();
         }
+
         hosts.retain(|host| !self.may_run_a_server(host, &dependencies));
         hosts
     }
@@ -60,6 +68,7 @@ impl<'a> ForeignBackups<'a> {
         if !is_directory || storage == OWN_DIRECTORY || self.has_server(storage, &dependencies) {
             return BTreeSet::new();
         }
+
         self.spared_by(job)
     }
 
@@ -78,8 +87,10 @@ impl<'a> ForeignBackups<'a> {
 
     /// The entry of `storage`, if it lies on `node` itself.
     fn local_storage(self, storage: &str, node: &HostName) -> Option<&'a ObservedStorage> {
-        let mut storages = self.seen.storages.iter();
-        storages.find(|listed| listed.host == *node && listed.name == storage && !listed.shared)
+        self.seen
+            .storages
+            .iter()
+            .find(|listed| listed.host == *node && listed.name == storage && !listed.shared)
     }
 
     /// Whether the policy says what serves `storage`.
@@ -95,15 +106,18 @@ impl<'a> ForeignBackups<'a> {
             // A machine that is woken for backups to a storage is taken to be its server.
             self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage)
         };
+
         self.policy.hosts().iter().any(serves_storage)
             || dependencies.servers().any(|(served, _)| served == storage)
     }
 
     /// Whether a guest that serves any storage, or that such a guest needs, may be on `host`.
     fn may_run_a_server(self, host: &HostName, dependencies: &Dependencies) -> bool {
-        let mut servers = dependencies.servers().flat_map(|(_, server)| {
-            [server].into_iter().chain(dependencies.transitive_needs_of(server))
-        });
-        servers.any(|vmid| self.seen.guests.get(&vmid).is_none_or(|guest| guest.host == *host))
+        dependencies
+            .servers()
+            .flat_map(|(_, server)| {
+                [server].into_iter().chain(dependencies.transitive_needs_of(server))
+            })
+            .any(|vmid| self.seen.guests.get(&vmid).is_none_or(|guest| guest.host == *host))
     }
 }

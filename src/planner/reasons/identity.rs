@@ -49,6 +49,7 @@ impl Bearer {
         } else {
             Claim::New
         };
+
         // PVE starts a stopped VM for its backup.
         let is_seen_running = observed.status == RunState::Running && !observed.locked_by_backup();
         let service = match record.last.as_ref().map(|last| &last.what) {
@@ -57,6 +58,7 @@ impl Bearer {
             None if is_seen_running => Service::Running,
             Some(GuestState::Off | GuestState::OffAfterRequest) | None => Service::Off,
         };
+
         Bearer { vmid, claim, service }
     }
 }
@@ -69,6 +71,7 @@ pub fn meant_among(bearers: &[Bearer]) -> Option<Vmid> {
     if in_service.clone().next().is_none() {
         return the_only(established).or_else(|| the_only(bearers.iter()));
     }
+
     the_only(established.filter(|bearer| bearer.service != Service::Off))
         .or_else(|| the_only(in_service))
 }
@@ -80,12 +83,17 @@ fn the_only<'a>(mut bearers: impl Iterator<Item = &'a Bearer>) -> Option<Vmid> {
 
 /// The guest that `name` means; `None` if there is none, or if that cannot be decided.
 pub fn guest_named(seen: &Observation, ledger: &Ledger, name: &str) -> Option<Vmid> {
-    let bearers = seen.guests.iter().filter_map(|(vmid, observed)| {
-        let record = ledger.guest(*vmid);
-        let has_the_name = !observed.template && name_of(observed, record) == Some(name);
-        has_the_name.then(|| Bearer::of(*vmid, observed, record))
-    });
-    meant_among(&Vec::from_iter(bearers))
+    let bearers: Vec<_> = seen
+        .guests
+        .iter()
+        .filter_map(|(vmid, observed)| {
+            let record = ledger.guest(*vmid);
+            let has_the_name = !observed.template && name_of(observed, record) == Some(name);
+            has_the_name.then(|| Bearer::of(*vmid, observed, record))
+        })
+        .collect();
+
+    meant_among(&bearers)
 }
 
 /// The name of a guest. PVE forgets it while the guest's host is off.
@@ -126,12 +134,13 @@ mod tests {
             (vec![(New, Running), (New, Running)], None),
             (vec![(Established, Off), (Established, Off)], None),
         ] {
-            let bearers = guests.iter().zip(0..).map(|(&(claim, service), number)| Bearer {
-                vmid: Vmid(number),
-                claim,
-                service,
-            });
-            assert_eq!(meant_among(&Vec::from_iter(bearers)), meant.map(Vmid), "{guests:?}");
+            let bearers: Vec<_> = guests
+                .iter()
+                .zip(0..)
+                .map(|(&(claim, service), number)| Bearer { vmid: Vmid(number), claim, service })
+                .collect();
+
+            assert_eq!(meant_among(&bearers), meant.map(Vmid), "{guests:?}");
         }
     }
 }

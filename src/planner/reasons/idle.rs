@@ -31,18 +31,21 @@ impl HostUse {
     fn of(facts: &Facts<'_>, host: &HostName, idle: Idle) -> HostUse {
         let mut host_use = HostUse { is_active: false, over_at: None };
         let Some(ready) = facts.ledger.host(host).ready else { return host_use };
+
         let host_load = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
         // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
         let guests = facts.guests_on(host).filter_map(|guest| {
             let record = without_sending(&facts.seen.activity, guest.vmid)?;
             Some((record, quiet_for(facts, guest).max(idle.lasts)))
         });
+
         for (record, quiet_for) in host_load.into_iter().chain(guests) {
             let last_use = record.last_use.filter(|last| *last >= ready);
             let state = load::state(&LoadRecord { last_use, ..*record }, quiet_for, facts.now);
             host_use.is_active |= state == UseState::Active;
             host_use.over_at = host_use.over_at.max(last_use.map(|last| last + quiet_for));
         }
+
         host_use
     }
 }
@@ -51,9 +54,11 @@ impl HostUse {
 pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     let host_use = HostUse::of(facts, host, idle_rule_of_member(facts, host)?);
     let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
+
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
         pauses(facts, host).iter().any(|pause| pause.is_command()) || outage::suspends(facts, host);
+
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since);
     let lasts = until.is_none_or(|until| facts.now < until);
@@ -76,6 +81,7 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let (Some(idle), Some(ready)) = (idle_rule_of_member(facts, host), record.ready) else {
         return Vec::new();
     };
+
     let host_use = HostUse::of(facts, host, idle);
     if host_use.is_active || record.hold.is_some() || facts.seen.in_maintenance.contains(host) {
         return Vec::new();
@@ -83,6 +89,7 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     if facts.guests_on(host).any(|guest| may_hide_a_use(facts, guest)) {
         return Vec::new();
     }
+
     let counts_from = idleness_counts_from(facts, host, ready);
     if facts.now < counts_from + idle.lasts || Some(facts.now) < host_use.over_at {
         return Vec::new();
@@ -103,6 +110,7 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     if !windows.is_empty() && windows.iter().all(ends_early) {
         entries.push(Entry::pause(host, PausedBy::Idleness, None, None));
     }
+
     entries
 }
 
@@ -110,12 +118,17 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 /// the host or a guest starts, and while no service runs, unless that was only a quick restart. The
 /// count also begins anew when a pause of the schedule ends.
 fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) -> Timestamp {
-    let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
-    let guests_started = guests.filter_map(|guest| measured_from(guest.record));
+    let guests_started = facts
+        .guests_on(host)
+        .filter(|guest| !guest.preemptible())
+        .filter_map(|guest| measured_from(guest.record));
     let unwatched_until = facts.ledger.back_from_absence;
     let resumed = facts.ledger.uses.resumed.get(host).copied();
-    let others = guests_started.chain(unwatched_until).chain(resumed);
-    others.fold(ready + BUSY_STARTING_FOR, Timestamp::max)
+
+    guests_started
+        .chain(unwatched_until)
+        .chain(resumed)
+        .fold(ready + BUSY_STARTING_FOR, Timestamp::max)
 }
 
 /// The `idle:` of a host that is on.

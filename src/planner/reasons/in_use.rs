@@ -60,6 +60,7 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
         return Some(sleep.due + at_most);
     }
+
     let only_sends_since = only_sends_since(facts, guest);
     let host_waits_for_idleness =
         idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
@@ -67,6 +68,7 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
         || sleep.is_saving
         || host_waits_for_idleness
         || was_restarted(facts, guest);
+
     let usual_limit = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
     let limit_if_brought_up =
         brought_up(facts, guest).map(|brought| brought.at + BROUGHT_UP_AT_MOST);
@@ -107,6 +109,7 @@ fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
     if has_own_limit {
         return None;
     }
+
     // A drain, a later `spot down`, the end of the guest's own window and an outage override its
     // use.
     let host = facts.ledger.host(&guest.host);
@@ -139,6 +142,7 @@ pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestam
     if !guest.has_schedule() {
         return None;
     }
+
     let started = guest.record.runs()?.at;
     let due = *facts.ledger.uses.lease_ends.get(&guest.vmid).filter(|ended| **ended >= started)?;
     let limit = limit(facts, guest, Postponement { due, is_saving: false })?;
@@ -149,6 +153,7 @@ pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestam
         }
         UseState::Paused { .. } | UseState::Active => limit,
     };
+
     let ended_outside_its_windows = guest.own_window_open_at(due).is_none();
     let waits = ended_outside_its_windows && !own_window_closed_since(facts, guest, due);
     (waits && facts.now < limit).then_some(limit)
@@ -190,6 +195,7 @@ pub fn while_in_use(
         }
         UseState::Uncertain | UseState::Unused => return None,
     };
+
     (facts.now < limit).then(|| Reason { until, ..Reason::new(ReasonSource::Use, text, since) })
 }
 

@@ -28,12 +28,12 @@ pub enum KnockTarget {
 
 /// Every address that is listened for.
 pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
-    let mut guests = Vec::from_iter(
-        guests_with_knock(facts).filter(|guest| original_of(facts, *guest).is_none()),
-    );
+    let mut guests: Vec<_> =
+        guests_with_knock(facts).filter(|guest| original_of(facts, *guest).is_none()).collect();
     // If several guests have the same MAC address, the last one inserted below gets it. So those in
     // service are sorted last.
     guests.sort_by_key(|guest| Reverse(Bearer::of(guest.vmid, guest.seen, guest.record).service));
+
     let mut targets = BTreeMap::new();
     for guest in guests {
         for mac in macs_of(facts.seen, facts.ledger, guest.vmid) {
@@ -47,6 +47,7 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
             }
         }
     }
+
     targets
 }
 
@@ -54,9 +55,12 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
 pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
     let is_outdated =
         |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|age| age >= READ_AGAIN);
-    let readable =
-        guests_whose_macs_are_needed(facts).filter(|guest| facts.seen.is_member(&guest.host));
-    readable.map(|guest| guest.vmid).filter(is_outdated).collect()
+
+    guests_whose_macs_are_needed(facts)
+        .filter(|guest| facts.seen.is_member(&guest.host))
+        .map(|guest| guest.vmid)
+        .filter(is_outdated)
+        .collect()
 }
 
 /// Guests whose network cards are unknown: their hosts have not been on since `knock: true` was
@@ -79,6 +83,7 @@ fn changed_cards(facts: &Facts<'_>, guest: Vmid) -> Option<Entry> {
     let with_passed_through =
         (!config.devices.is_empty()).then(|| cards_of(facts.seen, guest, config));
     let macs = with_passed_through.as_ref().unwrap_or(&config.macs);
+
     let differs = record.macs != *macs || record.addresses != config.addresses;
     (differs && !macs.is_empty()).then(|| Entry::GuestCards {
         guest,
@@ -89,11 +94,20 @@ fn changed_cards(facts: &Facts<'_>, guest: Vmid) -> Option<Entry> {
 
 /// Guests that a packet may start, and those that have a door at their own address.
 fn guests_whose_macs_are_needed<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
-    let doors = facts.seen.doors.values().filter(|door| door.own_address.is_some());
-    let behind_doors: BTreeSet<Vmid> = doors.filter_map(Door::guest).collect();
-    let behind_doors = behind_doors.into_iter().filter_map(|guest| facts.guest(guest));
-    guests_with_knock(facts)
-        .chain(behind_doors.filter(|guest| guest.rule.is_none_or(|rule| !rule.knock)))
+    let behind_doors: BTreeSet<Vmid> = facts
+        .seen
+        .doors
+        .values()
+        .filter(|door| door.own_address.is_some())
+        .filter_map(Door::guest)
+        .collect();
+
+    guests_with_knock(facts).chain(
+        behind_doors
+            .into_iter()
+            .filter_map(|guest| facts.guest(guest))
+            .filter(|guest| guest.rule.is_none_or(|rule| !rule.knock)),
+    )
 }
 
 /// Guests that a packet may start, by their rule.

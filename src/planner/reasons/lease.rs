@@ -49,8 +49,12 @@ pub fn active_with_ends(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
 
 /// The leases in force for `guest`, on any host.
 pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
-    let all = facts.ledger.hosts.keys().flat_map(|host| active(facts, host));
-    all.filter(move |lease| lease.guest == Some(guest))
+    facts
+        .ledger
+        .hosts
+        .keys()
+        .flat_map(|host| active(facts, host))
+        .filter(move |lease| lease.guest == Some(guest))
 }
 
 /// The leases for which an end is to be journaled. One entry ends all leases that a holder has for
@@ -97,6 +101,7 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         (LeaseOrigin::CameBack, _) => coded!(REASONS, "came_back"),
         (LeaseOrigin::Door, _) => door::coded(facts, lease),
     };
+
     let source = if lease.origin.is_requested() {
         ReasonSource::Lease { by: by.clone() }
     } else {
@@ -107,6 +112,7 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         None if lease.brings_guests() => GuestScope::All,
         None => GuestScope::None,
     };
+
     // A lease outlasts its end while the clock is in doubt, and nobody knows for how long.
     let until = end(facts, lease).filter(|end| facts.now < *end);
     Reason { until, guests, ..Reason::new(source, sentence, lease.since) }
@@ -116,10 +122,12 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
 /// is idle, or because the schedule of a manually started guest stops that guest.
 pub(crate) fn early_end(facts: &Facts<'_>, host: &HostName, given: &Reason) -> Option<Timestamp> {
     let lease = active(facts, host).find(|lease| reason(facts, lease) == *given)?;
-    let guest_stops = lease
-        .guest
-        .filter(|_| lease.origin == LeaseOrigin::Start)
-        .and_then(|vmid| timed::scheduled_stop(facts.guest(vmid)?));
+    let guest_stops = match lease.guest {
+        Some(vmid) if lease.origin == LeaseOrigin::Start => {
+            facts.guest(vmid).and_then(timed::scheduled_stop)
+        }
+        Some(_) | None => None,
+    };
 
     let end = idle::earliest_end(facts, host, lease).into_iter().chain(guest_stops).min()?;
     Some(end.max(facts.now))
@@ -137,6 +145,7 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
     if lease.origin == LeaseOrigin::Door {
         return Some(door::end(facts, lease));
     }
+
     let Some(guest) = lease.guest else { return lease.until };
     let record = facts.ledger.guest(guest);
     let stop_by_schedule = record.stopped().filter(|(stop, cause)| {
@@ -146,6 +155,7 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
     let stopped_at =
         record.manual_stop_since(lease.since).or(stop_by_schedule.map(|(stop, _)| stop.at));
     let Some(stopped_at) = stopped_at else { return lease.until };
+
     let end_after_stop = stopped_at + stays_after(facts, guest);
     Some(lease.until.map_or(end_after_stop, |until| until.min(end_after_stop)))
 }

@@ -82,6 +82,7 @@ pub fn after_sample(before: LoadRecord, sample: LoadSample, now: Timestamp) -> L
             return unmeasured(before, sample, now);
         }
     };
+
     // The time between two observations counts as use.
     let use_until =
         stretch.filter(|stretch| stretch.is_use).map(|stretch| stretch.until.unwrap_or(now));
@@ -124,6 +125,7 @@ fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRec
             ended(stretch, now)
         }
     });
+
     let last_use = before.last_use.map(|at| at + passed);
     LoadRecord { looked: now, sample, stretch, last_use, ..before }
 }
@@ -137,6 +139,7 @@ pub fn state(record: &LoadRecord, quiet_for: Duration, now: Timestamp) -> UseSta
     if let Some(over_at) = record.last_use.map(|last| last + quiet_for).filter(|at| now < *at) {
         return UseState::Paused { over_at };
     }
+
     let has_recent_spike = record.stretch.is_some_and(|stretch| {
         !stretch.is_use && stretch.until.is_none_or(|ended| now < ended + BURST_RETURNS_WITHIN)
     });
@@ -149,9 +152,9 @@ mod tests {
 
     /// One observation a minute. `#` is load, `S` a signal that holds, `?` not measured, and `!` a
     /// signal that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
-    fn judged(looks: &str) -> String {
+    fn states_after(samples: &str) -> String {
         let mut record = LoadRecord::default();
-        let judge = |(symbol, minute): (char, u64)| {
+        let next_state = |(symbol, minute): (char, u64)| {
             let sample = match symbol {
                 '#' => LoadSample::Load,
                 'S' => LoadSample::Use,
@@ -159,6 +162,7 @@ mod tests {
                 '!' => LoadSample::Unreadable,
                 _ => LoadSample::Quiet,
             };
+
             let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
             record = after_sample(record, sample, now);
             match state(&record, Duration::from_mins(8), now) {
@@ -168,12 +172,13 @@ mod tests {
                 UseState::Active => 'A',
             }
         };
-        looks.chars().zip(0..).map(judge).collect()
+
+        samples.chars().zip(0..).map(next_state).collect()
     }
 
     #[test]
     fn load_is_use_when_it_lasts_or_returns() {
-        for (what, looks, expected) in [
+        for (what, samples, expected) in [
             ("a spike", ".#.......", ".uuuuuu.."),
             ("two minutes", "###......", "uuuuuuuu."),
             ("longer", "####.........", "uuuApppppppp."),
@@ -188,7 +193,7 @@ mod tests {
             ("frequent replications end", "S.?..?..?..?..", "Apppppppppppp."),
             ("an unreadable signal leaves no trace", ".!!.", ".AA."),
         ] {
-            assert_eq!(judged(looks), expected, "{what}");
+            assert_eq!(states_after(samples), expected, "{what}");
         }
     }
 }

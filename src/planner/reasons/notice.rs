@@ -26,6 +26,7 @@ pub(super) fn announce_end(
             return ends_at(end);
         }
     }
+
     let announced_end_has_come = announced.at.is_some_and(|at| at <= facts.now);
     // No notice is given once a power-off has begun. Nor is it for a host that is left alone, such
     // as a frozen one, whose announced end has passed: it may go off as soon as it is released.
@@ -33,6 +34,7 @@ pub(super) fn announce_end(
     if facts.is_leaving(host) || is_held_past_its_end {
         return ends_at(Some(facts.now));
     }
+
     if let Some(ended) = end_of_overrunning_task(facts, host, desired, announced) {
         desired.reasons.push(notice(ended, coded!(REASONS, "notice")));
         return announced;
@@ -40,6 +42,7 @@ pub(super) fn announce_end(
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
         return announced;
     }
+
     let since = announced.notice.unwrap_or(facts.now);
     if facts.now < since + NOTICE_BEFORE_SLEEP {
         // A vote that was handed over before the host's last boot is not why it was on.
@@ -53,6 +56,7 @@ pub(super) fn announce_end(
             if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
         desired.reasons.push(notice(since, text));
     }
+
     AnnouncedEnd { notice: Some(since), ..announced }
 }
 
@@ -68,10 +72,17 @@ fn end_of_overrunning_task(
     if !record.member || desired.commanded_off(record) || desired.paused_by_signal.is_some() {
         return None;
     }
+
     let mut due = announced.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(announced.at)?;
-    let tasks = facts.seen.tasks.iter().filter(|task| task.host == *host && is_manual_work(task));
-    let mut tasks = Vec::from_iter(tasks.filter_map(|task| Some((task.started, task.ended_at?))));
+    let mut tasks: Vec<_> = facts
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.host == *host && is_manual_work(task))
+        .filter_map(|task| Some((task.started, task.ended_at?)))
+        .collect();
     tasks.sort();
+
     // Each task that runs when the power-off is due moves it to half an hour after that task.
     let mut last_end = None;
     for (started, ended) in tasks {
@@ -80,6 +91,7 @@ fn end_of_overrunning_task(
             due = ended + NOTICE_BEFORE_SLEEP;
         }
     }
+
     if facts.now < due { last_end } else { None }
 }
 
@@ -106,6 +118,7 @@ pub(super) fn end_of_stand_in(
     if own_reasons.clone().next().is_some() {
         return ends_at(last_end(own_reasons, facts.now));
     }
+
     let came_up = facts.ledger.host(host).came_up;
     let ended = before.and_then(|announced| announced.at).filter(|at| came_up <= Some(*at));
     ends_at(ended.filter(|at| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now)))
@@ -136,9 +149,14 @@ fn is_window_cut_short(
     announced: Option<Timestamp>,
     now: Timestamp,
 ) -> bool {
-    let mut windows = desired.reasons.iter().filter(|reason| reason.source == ReasonSource::Window);
     let is_near = end.is_some_and(|end| now < end && end < now + NOTICE_BEFORE_SLEEP);
-    is_near && end < announced && windows.any(|window| window.until == end)
+    is_near
+        && end < announced
+        && desired
+            .reasons
+            .iter()
+            .filter(|reason| reason.source == ReasonSource::Window)
+            .any(|window| window.until == end)
 }
 
 /// Whether a command, a signal or idleness has paused the schedule, which takes effect at once.

@@ -59,7 +59,7 @@ pub fn migration_method(
     seen: &Observation,
     guest: Guest<'_>,
     runs: bool,
-    facts: &GuestFacts,
+    config: &GuestFacts,
 ) -> PlanResult<(Migration, bool)> {
     let mut found = Vec::new();
     if let Err(blocker) = may_restart(guest, runs)
@@ -67,33 +67,35 @@ pub fn migration_method(
     {
         found.push((Obstacle::Container, blocked.clone()));
     }
-    if let Some(device) = facts.devices.iter().find(|device| device.prevents_migration) {
+    if let Some(device) = config.devices.iter().find(|device| device.prevents_migration) {
         let blocked = blocked!("obstacle/device", guest = guest.vmid, device = device.described());
         found.push((Obstacle::Device, blocked));
     }
     if runs {
-        found.extend(ha_shutdown_obstacle(guest, facts));
+        found.extend(ha_shutdown_obstacle(guest, config));
     }
-    for volume in &facts.local {
-        found.extend(volume_obstacle_by_rule(guest, facts, volume));
-        found.extend(volume_obstacle_by_pve(seen, guest, facts, volume));
+    for volume in &config.local {
+        found.extend(volume_obstacle_by_rule(guest, config, volume));
+        found.extend(volume_obstacle_by_pve(seen, guest, config, volume));
     }
+
     found.sort_by_key(|(obstacle, _)| *obstacle);
     found.dedup_by_key(|(obstacle, _)| *obstacle);
     if let Some(obstacles) = combine_obstacles(guest, &found) {
         return obstacles.intrinsic();
     }
+
     let method = match (runs, guest.kind) {
         (true, GuestKind::Vm) => Migration::Live,
         (true, GuestKind::Ct) => Migration::Restart,
         (false, GuestKind::Vm | GuestKind::Ct) => Migration::Offline,
     };
-    Ok((method, !facts.local.iter().all(is_always_copied)))
+    Ok((method, !config.local.iter().all(is_always_copied)))
 }
 
 /// A container of the HA manager that needs more time for its shutdown, by its `startup: down=`.
-fn ha_shutdown_obstacle(guest: Guest<'_>, facts: &GuestFacts) -> Option<(Obstacle, Blocked)> {
-    let seconds = facts.shutdown_seconds.filter(|seconds| *seconds > HA_SHUTDOWN_SECONDS)?;
+fn ha_shutdown_obstacle(guest: Guest<'_>, config: &GuestFacts) -> Option<(Obstacle, Blocked)> {
+    let seconds = config.shutdown_seconds.filter(|seconds| *seconds > HA_SHUTDOWN_SECONDS)?;
     (guest.kind == GuestKind::Ct && guest.ha.is_some()).then(|| {
         (Obstacle::SlowShutdown, blocked!("obstacle/ha_timeout", guest = guest.vmid, seconds))
     })
@@ -116,6 +118,7 @@ fn combine_obstacles(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<
             first.clone()
         });
     }
+
     let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
     let sentence = format!("{}; it also {more}", first.sentence);
     Some(Blocked { sentence, ..first.clone() }.remedy(remedy_for_all(guest, found)))
@@ -130,9 +133,11 @@ fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
         *obstacle == Obstacle::Image || obstacle.lifted_by().is_some()
     };
     if keys.is_none() && (!would_shutdown_help(guest) || found.iter().all(is_easy_to_remove)) {
-        let remedies = found.iter().map(|(_, blocked)| blocked.remedy.to_string());
-        return Vec::from_iter(remedies).join("; also ");
+        let remedies: Vec<_> =
+            found.iter().map(|(_, blocked)| blocked.remedy.to_string()).collect();
+        return remedies.join("; also ");
     }
+
     let keys = keys.unwrap_or_else(|| vec!["otherwise: shutdown"]);
     let vmid = guest.vmid;
     let copies_disks = Obstacle::Disk.lifted_by().is_some_and(|key| keys.contains(&key));
@@ -143,6 +148,7 @@ fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
         phrase!(CAUSES, "remedy/rule_new", rule)
     };
+
     if copies_disks {
         format!("{remedy}; each move then copies the disks, and a container is down for that time")
     } else {
@@ -210,13 +216,13 @@ pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
-pub fn needs_replica(guest: Guest<'_>, facts: &GuestFacts) -> bool {
-    local_disks(guest) == LocalDisks::Replicated && !has_only_small_volumes(facts)
+pub fn needs_replica(guest: Guest<'_>, config: &GuestFacts) -> bool {
+    local_disks(guest) == LocalDisks::Replicated && !has_only_small_volumes(config)
 }
 
 /// Whether a guest has no local volumes of its own but a few megabytes, which go along.
-fn has_only_small_volumes(facts: &GuestFacts) -> bool {
-    facts.local.iter().all(|volume| volume.kind.is_small() || belongs_to_host(volume.kind))
+fn has_only_small_volumes(config: &GuestFacts) -> bool {
+    config.local.iter().all(|volume| volume.kind.is_small() || belongs_to_host(volume.kind))
 }
 
 /// An image or a path of the host is used by the guest, but is not its own.
@@ -228,32 +234,34 @@ fn local_disks(guest: Guest<'_>) -> LocalDisks {
     guest.rule.map_or(LocalDisks::Replicated, |rule| rule.local_disks)
 }
 
-fn is_replicated(facts: &GuestFacts, local: &LocalVolume) -> bool {
-    local.replicated && !facts.replicated_to.is_empty()
+fn is_replicated(config: &GuestFacts, local: &LocalVolume) -> bool {
+    local.replicated && !config.replicated_to.is_empty()
 }
 
 /// A volume that `local_disks:` does not let go along.
 fn volume_obstacle_by_rule(
     owner: Guest<'_>,
-    facts: &GuestFacts,
+    config: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
     let kind = local.kind;
     if belongs_to_host(kind) || local.linked {
         return None;
     }
+
     let stays = match local_disks(owner) {
         LocalDisks::Stay => true,
         LocalDisks::Replicated => {
             kind != VolumeKind::CloudInit
-                && !has_only_small_volumes(facts)
-                && !is_replicated(facts, local)
+                && !has_only_small_volumes(config)
+                && !is_replicated(config, local)
         }
         LocalDisks::Move => false,
     };
     if !stays {
         return None;
     }
+
     let guest = owner.vmid;
     let volume = &local.name;
     let blocked = if kind == VolumeKind::Unused {
@@ -273,7 +281,7 @@ fn volume_obstacle_by_rule(
 fn volume_obstacle_by_pve(
     seen: &Observation,
     owner: Guest<'_>,
-    facts: &GuestFacts,
+    config: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
     let guest = owner.vmid;
@@ -284,10 +292,11 @@ fn volume_obstacle_by_pve(
     let loses_snapshots = match owner.kind {
         // For a running VM, PVE mirrors disks without their snapshots, unless replication has
         // copied them already.
-        GuestKind::Vm => !local.kind.is_small() && !is_replicated(facts, local),
+        GuestKind::Vm => !local.kind.is_small() && !is_replicated(config, local),
         // PVE notices this only after it has stopped the container (`PVE::LXC::Migrate`).
         GuestKind::Ct => kind.is_some_and(|kind| !TYPES_THAT_COPY_SNAPSHOTS.contains(&kind)),
     };
+
     Some(if local.kind == VolumeKind::Iso {
         (Obstacle::Image, blocked!("obstacle/iso", guest, volume))
     } else if local.kind == VolumeKind::Mount {
@@ -296,7 +305,7 @@ fn volume_obstacle_by_pve(
         (Obstacle::LinkedClone, blocked!("obstacle/linked_clone", guest, volume))
     } else if let Some(kind) = kind.filter(|kind| !COPIED_STORAGE_TYPES.contains(kind)) {
         (Obstacle::Storage, blocked!("obstacle/storage", guest, volume, kind))
-    } else if facts.snapshots && loses_snapshots {
+    } else if config.snapshots && loses_snapshots {
         (Obstacle::Snapshots, blocked!("obstacle/snapshots", guest, volume))
     } else {
         return None;
@@ -331,10 +340,12 @@ mod tests {
         let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let text = format!("timezone: UTC\nhosts:\n  host1: {{ tier: low }}\n{rules}\n");
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+
         let mut seen = Observation::blank(now);
         let ledger = Ledger::default();
         let observed = ObservedGuest::plain(kind, "host1".into(), RunState::Running);
         seen.guests.insert(Vmid(201), observed);
+
         let volume = |kind: &VolumeKind| LocalVolume {
             name: "local-lvm:vm-201-disk-0".into(),
             kind: *kind,
@@ -345,8 +356,10 @@ mod tests {
         let config =
             GuestFacts { local: volumes.iter().map(volume).collect(), ..GuestFacts::default() };
         let guest = Facts::new(&policy, &seen, &ledger, now.civil).guest(Vmid(201)).unwrap();
-        let way = migration_method(&seen, guest, true, &config);
-        way.map(|(_, disks)| disks).map_err(|blocker| blocker.blocked().unwrap().remedy.to_string())
+
+        migration_method(&seen, guest, true, &config)
+            .map(|(_, disks)| disks)
+            .map_err(|blocker| blocker.blocked().unwrap().remedy.to_string())
     }
 
     #[test]
@@ -369,6 +382,7 @@ mod tests {
         let rule = remedy.split('`').nth(3).unwrap();
         let rules = format!("guests:\n  {rule}");
         assert_eq!(leaves(GuestKind::Ct, &[VolumeKind::Disk], &rules), Ok(true), "{remedy}");
+
         let bound = leaves(GuestKind::Ct, &[VolumeKind::Disk, VolumeKind::Mount], "").unwrap_err();
         assert!(bound.contains("otherwise: shutdown") && !bound.contains("restart"), "{bound}");
     }
@@ -398,6 +412,7 @@ mod tests {
         assert_eq!(leaves(GuestKind::Vm, &[TpmState, CloudInit], ""), Ok(false));
         assert_eq!(leaves(GuestKind::Vm, &[EfiVariables, TpmState], ""), Ok(true));
         assert!(leaves(GuestKind::Vm, &[EfiVariables, Disk], "").is_err());
+
         let stay = "guests: [{ match: { any: true }, local_disks: stay }]";
         assert!(leaves(GuestKind::Vm, &[TpmState], stay).is_err());
     }

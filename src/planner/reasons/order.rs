@@ -73,6 +73,7 @@ mod tests {
             (TimedDown, [ON, ON, OFF, OFF]),
             (Down, [ON, ON, IF_NEWER, OFF]),
         ];
+
         let wish = |rank, second| Wish { rank, since: Timestamp::from_second(second).unwrap() };
         for (off, row) in table {
             for (on, expected) in columns.into_iter().zip(row) {

@@ -18,9 +18,13 @@ pub fn with_same_mac<'a>(facts: &Facts<'a>, vmid: Vmid) -> Vec<Guest<'a>> {
     if macs.is_empty() {
         return Vec::new();
     }
+
     // Every address that was read is in the ledger by the time of the plan.
-    let others = facts.guests().filter(|other| other.vmid != vmid);
-    others.filter(|other| !macs.is_disjoint(&other.record.macs)).collect()
+    facts
+        .guests()
+        .filter(|other| other.vmid != vmid)
+        .filter(|other| !macs.is_disjoint(&other.record.macs))
+        .collect()
 }
 
 /// The guest of which another one is a copy, and what they have in common.
@@ -46,6 +50,7 @@ pub fn original_of(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Original> {
         }
         Some(_) | None => return None,
     };
+
     (!is_singled_out(facts, guest)).then_some(original)
 }
 

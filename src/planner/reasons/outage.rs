@@ -41,10 +41,14 @@ pub fn affecting<'a>(
             Outage { policy: &rule.name, condition: &rest.is, over_leases: rest.over_leases };
         (rest.over_leases || is_from_ups(facts.seen, &rest.is, reading)).then_some(outage)
     };
+
     let guest_conditions =
         guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
-    let conditions = facts.rest_conditions(host).chain(guest_conditions);
-    conditions.filter_map(outage).max_by_key(|outage| outage.over_leases)
+    facts
+        .rest_conditions(host)
+        .chain(guest_conditions)
+        .filter_map(outage)
+        .max_by_key(|outage| outage.over_leases)
 }
 
 /// Whether the leases of `host` are suspended.
@@ -81,9 +85,8 @@ pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp>
 /// Whether the last reading of a UPS says that `host` has no mains power. A UPS that cannot be read
 /// stays on battery until the power is seen to return.
 pub(crate) fn is_on_battery(facts: &Facts<'_>, host: &HostName) -> bool {
-    let mut times = battery_times(facts.policy, facts.ledger, facts.seen);
     mains_fail(facts.policy, facts.ledger, facts.seen, host)
-        || times.any(|time| time.until.is_none())
+        || battery_times(facts.policy, facts.ledger, facts.seen).any(|time| time.until.is_none())
 }
 
 /// Whether a UPS was on battery `at` that time. Without a record of that, for example if only its
@@ -95,7 +98,7 @@ pub(crate) fn was_on_battery(
     host: &HostName,
     at: Timestamp,
 ) -> bool {
-    let times = Vec::from_iter(battery_times(policy, ledger, seen));
+    let times: Vec<_> = battery_times(policy, ledger, seen).collect();
     let covers = |time: &BatteryTime| {
         time.from.is_none_or(|from| from <= at + READINGS_DIFFER_BY)
             && time.until.is_none_or(|until| at <= until + READINGS_DIFFER_BY)
@@ -103,6 +106,7 @@ pub(crate) fn was_on_battery(
     if times.iter().any(covers) {
         return true;
     }
+
     let all_have_ended = times.iter().all(|time| time.until.is_some());
     all_have_ended && mains_fail(policy, ledger, seen, host)
 }
@@ -115,16 +119,23 @@ fn battery_times<'a>(
     seen: &'a Observation,
 ) -> impl Iterator<Item = BatteryTime> + 'a {
     let is_ups = move |(name, signal): &(&String, &Signal)| {
-        let mut conditions = policy.rules().iter().flat_map(|rule| &rule.rest_when);
-        signal.ups || conditions.any(|rest| rest.is.signal == **name)
+        signal.ups
+            || policy
+                .rules()
+                .iter()
+                .flat_map(|rule| &rule.rest_when)
+                .any(|rest| rest.is.signal == **name)
     };
+
     seen.signals.iter().filter(is_ups).flat_map(move |(_, signal)| {
         let last_read = signal.last.as_ref().map(|(_, at)| *at);
         // A UPS that cannot be read has left the battery when the power was seen to return.
         let ended_unread =
             ledger.power_back.filter(|back| signal.fault.is_some() && last_read < Some(*back));
-        let times = signal.battery_times.iter();
-        times.map(move |time| BatteryTime { until: time.until.or(ended_unread), ..*time })
+        signal
+            .battery_times
+            .iter()
+            .map(move |time| BatteryTime { until: time.until.or(ended_unread), ..*time })
     })
 }
 
@@ -147,12 +158,17 @@ pub(crate) fn power_returned_after(facts: &Facts<'_>, missed: Timestamp) -> bool
 /// When a UPS last ceased to be on battery, if that was in the last quarter of an hour or so.
 pub(crate) fn mains_returned(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let upses_on_mains = facts.seen.signals.iter().filter(|(name, signal)| {
-        let mut conditions = facts.policy.rest_conditions(host);
         let has_mains = signal.last.as_ref().is_some_and(|(reading, _)| !on_battery(reading));
-        has_mains && (signal.ups || conditions.any(|(_, rest)| rest.is.signal == **name))
+        has_mains
+            && (signal.ups
+                || facts.policy.rest_conditions(host).any(|(_, rest)| rest.is.signal == **name))
     });
-    let earlier = upses_on_mains.flat_map(|(_, signal)| &signal.before);
-    earlier.filter(|(reading, _)| on_battery(reading)).map(|(_, until)| *until).max()
+
+    upses_on_mains
+        .flat_map(|(_, signal)| &signal.before)
+        .filter(|(reading, _)| on_battery(reading))
+        .map(|(_, until)| *until)
+        .max()
 }
 
 /// Whether the UPS of `host` reports an outage by its last reading, however short that may be.
@@ -176,8 +192,7 @@ fn reports_outage(ledger: &Ledger, seen: &Observation, condition: &Condition) ->
 
 /// Whether a UPS has reported an outage, and has not been read since.
 pub(crate) fn fell_silent_on_battery(facts: &Facts<'_>) -> bool {
-    let mut conditions = facts.policy.rules().iter().flat_map(|rule| &rule.rest_when);
-    conditions.any(|rest| {
+    facts.policy.rules().iter().flat_map(|rule| &rule.rest_when).any(|rest| {
         let signal = facts.seen.signals.get(&rest.is.signal);
         signal.is_some_and(|signal| signal.fault.is_some() || signal.last.is_none())
             && reports_outage(facts.ledger, facts.seen, &rest.is)
@@ -189,6 +204,7 @@ pub(crate) fn fell_silent_on_battery(facts: &Facts<'_>) -> bool {
 pub(super) fn is_outdated(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
     let unread = seen.signals.get(&condition.signal).filter(|signal| signal.fault.is_some());
     let Some(signal) = unread else { return false };
+
     let journaled =
         ledger.conditions.counting(condition).map(|record| (&record.reading, record.since));
     let last = signal.last.as_ref().map(|(reading, at)| (reading, *at)).or(journaled);

@@ -63,6 +63,7 @@ impl ActivePause {
         if loses_as(self.rank) {
             return None;
         }
+
         let until = match self.drops_at() {
             Some(drops_at) if loses_as(Rank::Down) => Some(drops_at),
             Some(_) | None => self.until,
@@ -73,10 +74,11 @@ impl ActivePause {
 
 /// The pauses of `host` that are in force, the one that lasts longest first.
 pub fn pauses(facts: &Facts<'_>, host: &HostName) -> Vec<ActivePause> {
-    let mut pauses = Vec::from_iter(manual_shutdown(facts, host));
+    let mut pauses: Vec<_> = manual_shutdown(facts, host).into_iter().collect();
     let stored = &facts.ledger.host(host).pauses;
     pauses.extend(stored.iter().filter_map(|pause| down_or_idle(facts, host, pause)));
     pauses.extend(booked(facts, host));
+
     pauses.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
     pauses
 }
@@ -88,8 +90,10 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
 
 /// The pause that keeps `host` off against `wish`. Its `until` is when the wish gets through.
 pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<ActivePause> {
-    let winners = pauses(facts, host).into_iter().filter_map(|pause| pause.against(wish));
-    winners.max_by_key(ActivePause::end)
+    pauses(facts, host)
+        .into_iter()
+        .filter_map(|pause| pause.against(wish))
+        .max_by_key(ActivePause::end)
 }
 
 /// A booking ranks like `spot down --for`. Unlike that command, it interrupts nobody. Like a
@@ -109,11 +113,13 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
     if facts.enforced(host) {
         return None;
     }
+
     let drops_at = since + STAYS_OFF_FOR;
     // A booking and `tier: low` have the host on again at a time that is known now.
     let booked = record.bookings.iter().filter_map(|booked| wake_for(facts, host, booked.since));
     let on_again = booked.chain(facts.is_always_on(host).then_some(drops_at));
     let until = on_again.chain(wake_for_next_window(facts, host, since)).min();
+
     let rank = if facts.has_expired(drops_at) { Rank::Down } else { Rank::Shutdown };
     let pause = ActivePause { by: PausedBy::Shutdown, rank, since, until };
     (!facts.has_expired(pause.end())).then_some(pause)
@@ -130,6 +136,7 @@ pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option
     } else {
         Rank::Down
     };
+
     let since = pause.since;
     let signalled = condition_counts_since(facts, host).filter(|at| *at > since);
     // A host that is on only when others are full (`when_full`) has no next window.
@@ -140,6 +147,7 @@ pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option
         .or(signalled)
         .or_else(|| wake_for_next_window(facts, host, since))
         .or(end_for_overflow_host);
+
     let pause = ActivePause { by: pause.by.clone(), rank, since, until };
     (!facts.has_expired(pause.end())).then_some(pause)
 }
@@ -165,6 +173,7 @@ pub fn window_after<'a>(
     if record.booked_off_until(first.opens).is_none() {
         return Some((policy, first));
     }
+
     let later = next_windows(facts.policy, facts.ledger, host, first.opens, &facts.backups);
     let next = later.into_iter().min_by_key(|window| window.opening.opens)?;
     Some((next.policy, next.opening))
@@ -194,6 +203,12 @@ pub(super) fn condition_counts_since(facts: &Facts<'_>, host: &HostName) -> Opti
         let (open, _) = rule.open_at(facts.now);
         if rule.run.is_empty() { Some(since) } else { Some(since.max(open?.opens)) }
     };
-    let rules = facts.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
-    rules.filter_map(counts_since).max()
+
+    facts
+        .policy
+        .rules()
+        .iter()
+        .filter(|rule| rule.hosts.contains(host))
+        .filter_map(counts_since)
+        .max()
 }

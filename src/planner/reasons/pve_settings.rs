@@ -38,6 +38,7 @@ pub fn startup_changes(dependencies: &Dependencies, seen: &Observation) -> Vec<S
     let at_boot = dependencies.all_users().filter(|user| {
         seen.guest_facts(*user).is_some_and(|config| config.onboot) && !depends_on_a_circle(*user)
     });
+
     let mut proposal = StartupProposal { dependencies, seen, orders: BTreeMap::new() };
     for user in at_boot {
         let earliest = proposal.earliest_order(user);
@@ -47,6 +48,7 @@ pub fn startup_changes(dependencies: &Dependencies, seen: &Observation) -> Vec<S
             proposal.orders.insert(user, earliest);
         }
     }
+
     proposal.orders.iter().filter_map(|(guest, order)| proposal.change(*guest, *order)).collect()
 }
 
@@ -62,12 +64,14 @@ impl StartupProposal<'_> {
     fn earliest_order(&mut self, user: Vmid) -> u32 {
         let StartupProposal { dependencies, seen, .. } = *self;
         let host = seen.guests.get(&user).map(|guest| &guest.host);
+
         let mut earliest = 0;
         for needed in dependencies.needs_of(user) {
             if seen.guests.get(&needed).map(|guest| &guest.host) != host {
                 continue;
             }
             let Some(config) = seen.guest_facts(needed) else { continue };
+
             let order = match self.orders.get(&needed) {
                 Some(order) => *order,
                 None => config.startup_order.unwrap_or(1).max(self.earliest_order(needed)),
@@ -84,6 +88,7 @@ impl StartupProposal<'_> {
         if config.onboot && config.startup_order == Some(order) {
             return None;
         }
+
         let is_needed = self.dependencies.users_of(guest).next().is_some();
         let up_seconds = config.startup_seconds.or(is_needed.then_some(PROPOSED_DELAY_SECONDS));
         let command = set_startup(guest, observed.kind, config, order, up_seconds);
@@ -125,6 +130,7 @@ mod tests {
             "hosts: { a: { tier: low } }
 guests: [{ match: { vmid: 101 }, needs: 100 }, { match: { vmid: 102 }, needs: 101 }]",
         );
+
         let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let mut seen = Observation::blank(asked);
         for ((host, onboot, startup_order), vmid) in guests.into_iter().zip((100..).map(Vmid)) {
@@ -134,6 +140,7 @@ guests: [{ match: { vmid: 101 }, needs: 100 }, { match: { vmid: 102 }, needs: 10
             let answer = Ok(Answer::Guest(config.into()));
             seen.answers.insert(Question::Guest(vmid), StampedAnswer { asked, answer });
         }
+
         let dependencies = Dependencies::of(&policy, &seen, &Ledger::default());
         startup_changes(&dependencies, &seen).into_iter().map(|change| change.command).collect()
     }

@@ -38,13 +38,15 @@ pub(crate) fn moves(facts: &Facts<'_>) -> Vec<Entry> {
     if !facts.seen.is_complete() || facts.seen.quorate != Some(true) {
         return Vec::new();
     }
+
     let mut entries = Vec::new();
     for (holder, record) in &facts.ledger.hosts {
         // The leases of one user for one guest move together, and the newest of them decides.
-        let mut leases = Vec::from_iter(active(facts, holder));
+        let mut leases: Vec<_> = active(facts, holder).collect();
         leases.sort_by_key(|lease| lease.since);
-        let newest =
-            BTreeMap::from_iter(leases.into_iter().map(|lease| ((&lease.by, lease.guest), lease)));
+        let newest: BTreeMap<_, _> =
+            leases.into_iter().map(|lease| ((&lease.by, lease.guest), lease)).collect();
+
         let request = |lease| GuestRequest::new(facts, holder, lease);
         entries.extend(newest.into_values().filter_map(|lease| request(lease)?.move_of_lease()));
         entries
@@ -58,21 +60,26 @@ pub(crate) fn waiting_on<'a>(
     facts: &'a Facts<'_>,
     host: &'a HostName,
 ) -> impl Iterator<Item = (&'a HostName, &'a Lease)> {
-    let others = facts.ledger.hosts.keys().filter(move |other| *other != host);
-    let leases = others.flat_map(|other| active(facts, other).map(move |lease| (other, lease)));
-    leases.filter(move |(holder, lease)| {
-        GuestRequest::new(facts, holder, lease)
-            .is_some_and(|request| request.guest.host == *host && !request.is_left_off())
-    })
+    facts
+        .ledger
+        .hosts
+        .keys()
+        .filter(move |other| *other != host)
+        .flat_map(|other| active(facts, other).map(move |lease| (other, lease)))
+        .filter(move |(holder, lease)| {
+            GuestRequest::new(facts, holder, lease)
+                .is_some_and(|request| request.guest.host == *host && !request.is_left_off())
+        })
 }
 
 /// The leases of other hosts that cannot be served if `host` goes off now, each with its holder.
 /// Their guests are on `host`, and would not leave it in time.
 pub fn stranded_by_power_off(facts: &Facts<'_>, host: &HostName) -> Vec<(HostName, Lease)> {
-    let requests = waiting_on(facts, host)
-        .filter_map(|(holder, lease)| GuestRequest::new(facts, holder, lease));
-    let stranded = requests.filter(|request| !request.leaves_with_drain());
-    stranded.map(|request| (request.holder.clone(), request.lease.clone())).collect()
+    waiting_on(facts, host)
+        .filter_map(|(holder, lease)| GuestRequest::new(facts, holder, lease))
+        .filter(|request| !request.leaves_with_drain())
+        .map(|request| (request.holder.clone(), request.lease.clone()))
+        .collect()
 }
 
 /// Whether `host` will still hold this booking when it begins. That is open if its guest is on
@@ -107,11 +114,13 @@ impl<'a> GuestRequest<'a> {
             guest.record.placed.as_ref().is_some_and(|moved| lease.since <= moved.at);
         let to = self.new_holder(was_moved_since)?;
         let record = facts.ledger.host(to);
+
         // An outage decides by itself where guests go, and what is started.
         let is_in_outage = |host| outage::affecting(facts, host, Some(guest)).is_some();
         if self.is_left_off() || is_in_outage(holder) || is_in_outage(to) {
             return None;
         }
+
         if facts.seen.is_absent(to) {
             // The lease must not wake a host that may be open for repair.
             if record.drained().is_some() {
@@ -122,6 +131,7 @@ impl<'a> GuestRequest<'a> {
                 return Some(lease.ended(holder, why, Some(down.by.clone().into())));
             }
         }
+
         lease.moved(holder, to)
     }
 
@@ -138,10 +148,14 @@ impl<'a> GuestRequest<'a> {
         if facts.ledger.has_request_for(guest.vmid) || guest.locked_by_migration() {
             return None;
         }
-        let first = lease.tag.asked_on.as_ref();
-        let first = first.filter(|first| may_return && !self.was_switched_off(first));
-        let mut candidates = first.into_iter().chain([holder]);
-        let host = candidates.find(|host| self.will_move_to(host)).unwrap_or(&guest.seen.host);
+
+        let first =
+            lease.tag.asked_on.as_ref().filter(|first| may_return && !self.was_switched_off(first));
+        let host = first
+            .into_iter()
+            .chain([holder])
+            .find(|host| self.will_move_to(host))
+            .unwrap_or(&guest.seen.host);
         (host != holder && facts.policy.host(host).is_some()).then_some(host)
     }
 
@@ -187,6 +201,7 @@ impl<'a> GuestRequest<'a> {
         let is_hibernated = guest.lock.is_some() && guest.busy_lock().is_none();
         let runs = guest.status == RunState::Running;
         let is_bound = guest.pinned() || is_hibernated || (runs && guest.preemptible());
+
         // A stopped guest is not started on a host that its rule does not name. Its obstacle is
         // reported instead.
         let may_run_here = runs || guest.preferred_hosts().contains(host);
@@ -194,6 +209,7 @@ impl<'a> GuestRequest<'a> {
         let method =
             migration_method(facts.seen, guest, runs, guest.facts(facts.seen).unwrap_or(&unknown));
         let stays = is_bound || (may_run_here && matches!(method, Err(Blocker::Intrinsic(_))));
+
         is_on && !stays && !facts.ledger.host(host).is_frozen()
     }
 
@@ -206,6 +222,7 @@ impl<'a> GuestRequest<'a> {
         if facts.ledger.has_request_for(guest.vmid) {
             return true;
         }
+
         let record = facts.ledger.host(holder);
         let is_awaited = match record.ready {
             Some(ready) => facts.now < ready.max(lease.since) + ARRIVES_WITHIN,

@@ -30,10 +30,12 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     {
         return Vec::new();
     }
+
     let horizon = facts.now + soon(facts, host, settings);
     let open =
         facts.open_windows(host).iter().filter(|window| !skips_remainder_of(facts, host, window));
     let coming = facts.next_windows(host).iter().filter(|window| window.opening.opens <= horizon);
+
     let mut reasons = Vec::new();
     for window in open.chain(coming) {
         let scopes = if window.for_backups {
@@ -44,6 +46,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         let reason = window_reason(facts, host, window.policy, window.opening);
         reasons.extend(scopes.into_iter().map(|guests| Reason { guests, ..reason.clone() }));
     }
+
     // If the `when:` of a rule already holds, the host is woken ahead of that rule's next window as
     // for any other window.
     for (rule, next) in signalled(facts, host) {
@@ -53,6 +56,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
             reasons.push(window_reason(facts, host, &rule.name, next));
         }
     }
+
     reasons
 }
 
@@ -70,11 +74,10 @@ fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWind
     let (Some(settings), Some(closes)) = (facts.policy.host(host), window.opening.closes) else {
         return false;
     };
+
     let bookings = record.off_bookings.iter().map(|booking| booking.until);
     let pauses = record.pauses.iter().filter_map(|pause| pause.until);
-    let mut ends =
-        bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause);
-    ends.any(|end| {
+    bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause).any(|end| {
         window.opening.opens < end
             && end <= facts.now
             && is_remainder_too_short(end, closes, settings.min_on)
@@ -87,6 +90,7 @@ fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Open
     } else {
         (ReasonSource::Ahead, coded!(REASONS, "ahead", policy))
     };
+
     let record = facts.ledger.host(host);
     let from = opening.opens.max(facts.now);
     Reason {
@@ -101,13 +105,14 @@ fn signalled<'a>(
     facts: &'a Facts<'_>,
     host: &HostName,
 ) -> impl Iterator<Item = (&'a Rule, Option<Opening>)> {
-    let rules = facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host));
-    rules.filter_map(move |rule| {
-        facts.ledger.conditions.counting(rule.when.as_ref()?)?;
-        let (_, next) = rule.open_at(facts.now);
-        let record = facts.ledger.host(host);
-        Some((rule, next.filter(|next| record.booked_off_until(next.opens).is_none())))
-    })
+    facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host)).filter_map(
+        move |rule| {
+            facts.ledger.conditions.counting(rule.when.as_ref()?)?;
+            let (_, next) = rule.open_at(facts.now);
+            let record = facts.ledger.host(host);
+            Some((rule, next.filter(|next| record.booked_off_until(next.opens).is_none())))
+        },
+    )
 }
 
 /// When the next windows of `host` open, by the present signals.
@@ -133,9 +138,10 @@ fn backup_servers(
     if facts.now + lead_of_servers(facts, host, window.policy) < window.opening.opens {
         return vec![GuestScope::None];
     }
+
     let mut servers = backup_needs::servers_on(facts, host, window.policy);
     servers.retain(|server| super::timed::should_run(facts, *server));
-    let guests = Vec::from_iter(servers.iter().map(|server| GuestScope::Only(server.vmid)));
+    let guests: Vec<_> = servers.iter().map(|server| GuestScope::Only(server.vmid)).collect();
     if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 
@@ -148,6 +154,7 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     if !record.member {
         return facts.lead(host);
     }
+
     let has_stopped_guests = facts.ledger.stopped_for_power_off(host).is_some();
     let sleep = if has_stopped_guests {
         power_cycle_time(record, settings)
@@ -185,9 +192,12 @@ pub(crate) fn end_of_min_on(
     settings: &Host,
     is_commanded_off: bool,
 ) -> Option<Timestamp> {
+    if is_commanded_off || outage::affecting(facts, host, None).is_some() {
+        return None;
+    }
+
     let record = facts.ledger.host(host);
-    let at_once = is_commanded_off || outage::affecting(facts, host, None).is_some();
-    let since = record.booted.max(record.came_up).filter(|_| !at_once)?;
+    let since = record.booted.max(record.came_up)?;
     Some(since + settings.min_on)
 }
 

@@ -49,8 +49,8 @@ pub fn problem(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 
 /// The block of a host that is expected to stay on, because the failure is no longer brief.
 pub fn lasting_obstacle(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
-    problem(facts, host)
-        .filter(|_| is_long_unreachable(facts, host) && must_stay_wakeable(facts, host))
+    let blocked = problem(facts, host)?;
+    (is_long_unreachable(facts, host) && must_stay_wakeable(facts, host)).then_some(blocked)
 }
 
 /// Whether `host` is on, and may go off only if it can be woken. On battery it goes off anyway,
@@ -61,7 +61,8 @@ pub fn must_stay_wakeable(facts: &Facts<'_>, host: &HostName) -> bool {
 
 /// The block against a test wake. A test may try a wake method again that has failed.
 pub fn against_test(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
-    problem(facts, host).filter(|_| other_methods(facts, host).next().is_none())
+    let blocked = problem(facts, host)?;
+    other_methods(facts, host).next().is_none().then_some(blocked)
 }
 
 /// The time from which a failure to send to `host` no longer counts as brief.

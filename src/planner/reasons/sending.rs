@@ -24,6 +24,7 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let journaled = &facts.ledger.uses.sending;
     let watched: BTreeSet<&Vmid> =
         facts.seen.activity.without_sending.keys().chain(journaled.keys()).collect();
+
     let mut entries = Vec::new();
     for guest in watched.into_iter().filter_map(|vmid| facts.guest(*vmid)) {
         let sending = present_sending(facts, guest);
@@ -38,6 +39,7 @@ fn present_sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
     if !is_sending_watched(guest) || !use_matters(facts, guest) {
         return None;
     }
+
     match sending(facts, guest) {
         Some(Sending::Constant) => (!is_seen_quiet(facts, guest)).then_some(Sending::Constant),
         Some(Sending::Alone(_)) | None if !is_in_use_only_by_sending(facts, guest) => None,
@@ -62,6 +64,7 @@ fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool
     let sleep = after_lease.or(uses.postponed.get(&guest.host).copied());
     let end =
         sleep.and_then(|sleep| limit(facts, guest, sleep)).unwrap_or(since + BROUGHT_UP_AT_MOST);
+
     let goes_on = uses.guests.get(&guest.vmid) == Some(&LastUse::Ongoing);
     goes_on && since < end && end <= facts.now
 }
@@ -79,8 +82,12 @@ fn is_seen_quiet(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 
 /// The guests that may now be stopped during a film, because they always send something.
 pub fn constant_senders(facts: &Facts<'_>) -> Vec<Blocked> {
-    let guests = facts.ledger.uses.sending.keys().filter_map(|vmid| facts.guest(*vmid));
-    guests
+    facts
+        .ledger
+        .uses
+        .sending
+        .keys()
+        .filter_map(|vmid| facts.guest(*vmid))
         .filter(|guest| sending(facts, *guest) == Some(Sending::Constant))
         .filter(|guest| guest.has_schedule() || !facts.is_always_on(&guest.host))
         .map(|guest| blocked!("always_sends", guest = guest.vmid))

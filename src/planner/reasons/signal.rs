@@ -34,10 +34,12 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     if kept_off_against(facts, host, wish) {
         return Vec::new();
     }
+
     let mut reasons = Vec::new();
     for signalled in facts.policy.signalled(host, facts.now) {
         let condition = signalled.condition;
         let Some(record) = facts.ledger.conditions.counting(condition) else { continue };
+
         let DecisiveReading { reading, age, holds } = decisive_reading(facts, condition, record);
         let policy = &signalled.rule.name;
         let signal = &condition.signal;
@@ -47,6 +49,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         } else {
             coded!(REASONS, "signal/was", signal, reading, ago, policy)
         };
+
         let reason = Reason::new(ReasonSource::Signal { holds }, sentence, record.since);
         let until =
             signalled.closes.map(|end| facts.ledger.host(host).end_before_booking(facts.now, end));
@@ -62,6 +65,7 @@ pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'st
     let policy = &rule.name;
     let signal = &condition.signal;
     let ago = about(age);
+
     Some(if holds {
         coded!(REASONS, "rested", signal, reading, ago, policy)
     } else {
@@ -88,6 +92,7 @@ fn decisive_reading(
         age: facts.now.duration_since(at).unsigned_abs(),
         holds,
     };
+
     let signal = facts.seen.signals.get(&condition.signal);
     let Some((last, at)) = signal.and_then(|signal| signal.last.as_ref()) else {
         return decisive(&record.reading, record.since, true);
@@ -106,15 +111,22 @@ fn last_fulfilment<'a>(
     condition: &Condition,
     signal: &'a Signal,
 ) -> Option<(&'a String, Timestamp)> {
-    let known = signal.before.iter().filter(|(value, _)| !value.is_empty());
-    let fulfilling = known.filter(|(value, _)| condition.holds(value) == Some(true));
-    fulfilling.map(|(value, until)| (value, *until)).max_by_key(|(_, until)| *until)
+    signal
+        .before
+        .iter()
+        .filter(|(value, _)| !value.is_empty())
+        .filter(|(value, _)| condition.holds(value) == Some(true))
+        .map(|(value, until)| (value, *until))
+        .max_by_key(|(_, until)| *until)
 }
 
 /// Conditions that begin or cease to count now.
 pub fn changed_conditions(facts: &Facts<'_>) -> Vec<Entry> {
-    let due = pending_changes(facts).into_iter().filter(|(at, _)| *at <= facts.now);
-    due.map(|(_, entry)| entry).collect()
+    pending_changes(facts)
+        .into_iter()
+        .filter(|(at, _)| *at <= facts.now)
+        .map(|(_, entry)| entry)
+        .collect()
 }
 
 /// Conditions whose last reading differs from what counts, and when they flip if it stays so.
@@ -134,6 +146,7 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
         };
         return Some((facts.now, entry));
     }
+
     let signal = facts.seen.signals.get(&condition.signal)?;
     let (reading, _) = signal.last.as_ref()?;
     let holds = condition.holds(reading)?;
@@ -145,6 +158,7 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
     if holds && signal.fault.is_some() {
         return None;
     }
+
     let delay = if !holds {
         SIGNAL_COUNTS_ON
     } else if let Some(lasts) = condition.lasts {
@@ -154,10 +168,13 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
     } else {
         Duration::ZERO
     };
-    let earlier = signal.before.iter();
-    let differing =
-        earlier.filter(|(value, _)| value.is_empty() || condition.holds(value) != Some(holds));
-    let unchanged_since = differing.map(|(_, until)| *until).max();
+    let unchanged_since = signal
+        .before
+        .iter()
+        .filter(|(value, _)| value.is_empty() || condition.holds(value) != Some(holds))
+        .map(|(_, until)| *until)
+        .max();
+
     let entry = Entry::ConditionChanged {
         condition: condition.to_string(),
         counts: holds,
@@ -184,6 +201,7 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
     if signals.is_empty() {
         return BTreeSet::new();
     }
+
     let matcher = policy.matcher();
     let running = seen.guests.iter().filter(|(_, guest)| {
         guest.status.may_run() && !guest.status.is_interrupted() && seen.is_member(&guest.host)
@@ -194,14 +212,20 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
             signals.remove(&condition.signal);
         }
     }
+
     signals.into_iter().cloned().collect()
 }
 
 /// Signals in the policies of a host that cannot be read, or whose value cannot be compared.
 pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
-    let rules = facts.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
-    let conditions = rules.flat_map(Rule::conditions);
-    conditions.filter_map(|condition| why_unread(facts, host, condition)).collect()
+    facts
+        .policy
+        .rules()
+        .iter()
+        .filter(|rule| rule.hosts.contains(host))
+        .flat_map(Rule::conditions)
+        .filter_map(|condition| why_unread(facts, host, condition))
+        .collect()
 }
 
 fn why_unread(facts: &Facts<'_>, host: &HostName, condition: &Condition) -> Option<Blocked> {
@@ -216,6 +240,7 @@ fn why_unread(facts: &Facts<'_>, host: &HostName, condition: &Condition) -> Opti
         let has_lasted = *since + REPORTED_UNREAD_AFTER <= facts.now;
         return has_lasted.then(|| blocked!("signal_unread", host, signal = name, why));
     }
+
     let (reading, _) = signal.last.as_ref()?;
     let is_incomparable = condition.holds(reading).is_none();
     is_incomparable.then(|| blocked!("signal_unread/odd", host, signal = name, reading, condition))

@@ -40,12 +40,15 @@ pub fn served<'a>(
     facts: &Facts<'a>,
     server: &'a HostName,
 ) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
-    let serves = facts.policy.host(server).map_or(&[][..], |settings| &settings.serves);
     let storages = facts.seen.storages.iter().filter(move |storage| storage.host != *server);
-    let names = serves.iter().filter_map(|served| match served {
-        Serves::Storage { name, busy_when: BusyWhen::Guests } => Some(name),
-        Serves::Storage { busy_when: BusyWhen::Backups, .. } | Serves::Qnetd => None,
-    });
+    let names =
+        facts.policy.host(server).into_iter().flat_map(|settings| &settings.serves).filter_map(
+            |served| match served {
+                Serves::Storage { name, busy_when: BusyWhen::Guests } => Some(name),
+                Serves::Storage { busy_when: BusyWhen::Backups, .. } | Serves::Qnetd => None,
+            },
+        );
+
     names.flat_map(move |name| storages.clone().filter(move |storage| storage.name == *name))
 }
 
@@ -55,8 +58,10 @@ pub fn served_by_guest<'a>(
     server: Guest<'a>,
 ) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
     let storages = &facts.seen.storages;
-    let names = server.served_storages().iter();
-    names.flat_map(move |name| storages.iter().filter(move |storage| storage.name == *name))
+    server
+        .served_storages()
+        .iter()
+        .flat_map(move |name| storages.iter().filter(move |storage| storage.name == *name))
 }
 
 /// The storages whose server in PVE is `host`: by its name, its address, or one of the `further`.
@@ -70,6 +75,7 @@ pub fn configured_at<'a>(
     else {
         return Vec::new();
     };
+
     let addresses = further.iter().chain(&observed.address).chain([&observed.node]);
     let is_this_host = |server: &String| addresses.clone().any(|address| address == server);
     storages.iter().filter(|(_, config)| config.server.as_ref().is_some_and(is_this_host)).collect()
@@ -77,8 +83,11 @@ pub fn configured_at<'a>(
 
 /// The machines that serve a storage of `host`.
 pub fn servers<'a>(facts: &'a Facts<'a>, host: &'a HostName) -> impl Iterator<Item = &'a HostName> {
-    let machines = facts.seen.machines.keys();
-    machines.filter(move |machine| served(facts, machine).any(|storage| storage.host == *host))
+    facts
+        .seen
+        .machines
+        .keys()
+        .filter(move |machine| served(facts, machine).any(|storage| storage.host == *host))
 }
 
 pub fn is_mounted(storage: &ObservedStorage) -> bool {
@@ -92,12 +101,14 @@ pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) ->
         return false;
     }
     let Some(settings) = facts.policy.host(server) else { return false };
+
     settings.serves.iter().any(|served| {
         let Serves::Storage { name, busy_when } = served else { return false };
         let mut listed = facts.seen.storages.iter().filter(|storage| storage.name == *name);
         if !listed.clone().any(|storage| storage.host == *host) {
             return false;
         }
+
         // A mount needs its server all the time, unless a `before_off` hook may disable it.
         if settings.before_off.is_empty() && listed.any(is_mounted) {
             return true;
@@ -126,6 +137,7 @@ pub fn reasons(
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
     }
+
     reasons.retain(|reason| pause_against(facts, server, Wish::demand(reason.since)).is_none());
     reasons
 }
@@ -152,20 +164,27 @@ fn reason_to_serve(
     };
     let wanted_since = wanted_since(facts, host, reasons);
     let since = needed_since(facts, server, host, wanted_since)?;
+
     let is_machine = facts.seen.is_machine(server);
     let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
     if is_machine && (is_mounted(storage) || may_be_booting(facts, host)) {
         let text = coded!(REASONS, "storage", user = host, storage = storage.name);
         return Some(Reason::new(source, text, since));
     }
-    let mut guests_on_storage = facts.guests_on(host).filter(|guest| {
-        guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
-    });
-    let guest = guests_on_storage
+
+    let guest = facts
+        .guests_on(host)
+        .filter(|guest| {
+            guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
+        })
         .find(|guest| guest_needs_server(facts, *guest, server, reasons, wanted_since))?;
+
     // A request for the guest is new demand, however long its host has been on.
-    let requests = reasons.iter().filter(|reason| reason.guests == GuestScope::Only(guest.vmid));
-    let since = requests.map(|request| request.since).fold(since, Timestamp::max);
+    let since = reasons
+        .iter()
+        .filter(|reason| reason.guests == GuestScope::Only(guest.vmid))
+        .map(|request| request.since)
+        .fold(since, Timestamp::max);
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
     Some(Reason::new(source, text, since))
@@ -221,6 +240,7 @@ fn needed_since(
         let came_up = if record.off.is_none() { record.came_up } else { None };
         return came_up.or(record.since).or(wanted_since);
     }
+
     let unmounts = record.since.is_some_and(|left| facts.now < left + MAX_UNMOUNT_TIME);
     // A host that unmounts keeps a server on, but wakes none.
     if unmounts && is_on(facts, server) { wanted_since.or(record.came_up) } else { wanted_since }

@@ -43,8 +43,10 @@ pub fn delayed_window(
     host: &HostName,
     until: Timestamp,
 ) -> Option<DelayedWindow> {
-    let windows = facts.policy.upcoming_windows(host, until - MOMENT, &[]);
-    let first = windows.min_by_key(|window| window.opening.opens)?;
+    let first = facts
+        .policy
+        .upcoming_windows(host, until - MOMENT, &[])
+        .min_by_key(|window| window.opening.opens)?;
     let opens = first.opening.opens;
     let is_skipped = facts.ledger.host(host).booked_off_until(opens).is_some();
     let is_late = is_not_ready(facts, host, until, opens) && !is_skipped;
@@ -63,10 +65,12 @@ pub fn last_midnight(from: &Zoned, until: Timestamp) -> Option<Zoned> {
     if !is_midnight(from) {
         return None;
     }
+
     let end = until.to_zoned(from.time_zone().clone());
     if is_midnight(&end) {
         return Some(end);
     }
+
     let seconds = until.duration_since(from.timestamp()).as_secs();
     if seconds % DAY_SECONDS != 0 {
         return None;
@@ -88,12 +92,17 @@ pub fn end_of_whole_days(
     if facts.ledger.host(host).booked_off_until(midnight).is_some() {
         return midnight;
     }
+
     let needed_from = first_wake_of_day(facts, host, midnight, backups).unwrap_or(Timestamp::MAX);
     if needed_from < midnight {
         return needed_from;
     }
-    let open = facts.policy.scheduled(host, midnight, &[]);
-    let evening_ends = open.map(|window| window.opening.closes.unwrap_or(Timestamp::MAX)).max();
+
+    let evening_ends = facts
+        .policy
+        .scheduled(host, midnight, &[])
+        .map(|window| window.opening.closes.unwrap_or(Timestamp::MAX))
+        .max();
     match (evening_ends, morning) {
         (Some(closes), Ok(morning)) if closes <= morning.min(needed_from) => closes,
         (Some(_) | None, _) => midnight,
@@ -107,8 +116,11 @@ fn first_wake_of_day(
     midnight: Timestamp,
     backups: &[BackupRun],
 ) -> Option<Timestamp> {
-    let windows = facts.policy.upcoming_windows(host, midnight - MOMENT, &[]);
-    let mut wakes = Vec::from_iter(windows.map(|window| window.opening.opens - facts.lead(host)));
+    let mut wakes: Vec<_> = facts
+        .policy
+        .upcoming_windows(host, midnight - MOMENT, &[])
+        .map(|window| window.opening.opens - facts.lead(host))
+        .collect();
     for run in backups {
         let BackupStage::Due(due) = run.stage else { continue };
         if due < midnight {
@@ -120,6 +132,7 @@ fn first_wake_of_day(
             }
         }
     }
+
     wakes.into_iter().min()
 }
 

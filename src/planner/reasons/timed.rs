@@ -21,9 +21,10 @@ const RAN_BEFORE: Duration = Duration::from_mins(2);
 
 /// Why a guest is to be down now, if it is.
 pub fn why_down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    let command = guest.record.pending_stop(facts.now);
-    let command = command.map(|stop| format!("{} asked for it", stop.by));
-    command
+    guest
+        .record
+        .pending_stop(facts.now)
+        .map(|stop| format!("{} asked for it", stop.by))
         .or_else(|| why_stopped_by_signal(facts, guest))
         .or_else(|| why_kept_down_with_host(facts, guest))
         .or_else(|| outside_its_windows(facts, guest))
@@ -36,12 +37,14 @@ fn why_kept_down_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String
     if guest.status.may_run() {
         return None;
     }
+
     let (stopped, _) = guest.record.stopped()?;
     let host = facts.ledger.host(&guest.host);
     let has_stayed_on = host.member && host.since <= Some(stopped.at);
     if !has_stayed_on || !guest.may_sleep_with_host() {
         return None;
     }
+
     facts.policy.rest_conditions(&guest.host).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let waits = since <= stopped.at && facts.has_ceased(&rest.is);
@@ -71,6 +74,7 @@ fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
         .map(|window| window.opening.opens)
         .chain(leases.map(|lease| lease.since))
         .chain(condition_counts_since(facts, host));
+
     let record = facts.ledger.host(host);
     match beginnings.max() {
         Some(newest) => newest <= stop.since,
@@ -90,14 +94,18 @@ pub fn waiting_bytes(facts: &Facts<'_>, host: &HostName) -> u64 {
     if facts.policy.guest_rules().iter().all(|rule| rule.run.is_empty()) {
         return 0;
     }
-    let guests = facts.guests_on(host).filter(|guest| guest.awaits_window());
-    guests.filter(|guest| should_run(facts, *guest)).filter_map(|guest| facts.memory(guest)).sum()
+
+    facts
+        .guests_on(host)
+        .filter(|guest| guest.awaits_window())
+        .filter(|guest| should_run(facts, *guest))
+        .filter_map(|guest| facts.memory(guest))
+        .sum()
 }
 
 /// When the windows of guests next open or close.
 pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
-    let rules = facts.policy.guest_rules().iter().filter(|rule| !rule.run.is_empty());
-    rules.filter_map(|rule| {
+    facts.policy.guest_rules().iter().filter(|rule| !rule.run.is_empty()).filter_map(|rule| {
         let (open, next) = rule.window_at(facts.now);
         open.and_then(|open| open.closes).or(next.map(|next| next.opens))
     })
@@ -112,6 +120,7 @@ pub fn why_stopped_by_signal(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Stri
         let is_up = guest.status.may_run()
             && facts.seen.is_member(&guest.host)
             && !facts.ledger.has_request_for(guest.vmid);
+
         if was_started_manually_since {
             return None;
         }
@@ -123,6 +132,7 @@ pub fn why_stopped_by_signal(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Stri
         if !rest.over_leases && has_lease(facts, guest) {
             return None;
         }
+
         Some(format!("{} (policy {})", rest.is, rule.name))
     })
 }
@@ -132,6 +142,7 @@ fn outside_its_windows(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     if !guest.has_schedule() || guest.own_window_open_at(facts.now).is_some() {
         return None;
     }
+
     // The guest has just started, and it is not known yet whether a person did that.
     let has_just_started = guest.status.may_run()
         && facts.seen.is_member(&guest.host)

@@ -74,6 +74,7 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     let Some(settings) = facts.policy.host(host).filter(|settings| settings.upkeep) else {
         return Vec::new();
     };
+
     let stays_on = facts.ledger.host(host).member && !schedule::kept_off(facts, host);
     let ahead = if stays_on { schedule::soon(facts, host, settings) } else { Duration::ZERO };
     let must_stay_off = facts.pausing_signal(host).is_some()
@@ -82,6 +83,7 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     if must_stay_off {
         return Vec::new();
     }
+
     let mut windows = next_windows(facts, host);
     windows.retain(|window| window.opens <= facts.now + ahead);
     windows
@@ -95,6 +97,7 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     if !settings.upkeep || !settings.can_wake() || !is_available || facts.is_always_on(host) {
         return Vec::new();
     }
+
     let zone = record.upkeep.health.zone.as_deref().and_then(zones::zone);
     let zone = zone.or_else(|| facts.policy.zone().cloned()).unwrap_or(TimeZone::UTC);
     [Chore::Scrub, Chore::Renewal]
@@ -121,6 +124,7 @@ fn scrub_window(
     let begins = next_timer(Chore::Scrub, due.max(earliest), zone)?;
     let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
     let closes = begins.checked_add(SCRUB_SEEN_WITHIN).ok()?;
+
     (opens < begins).then(|| UpkeepWindow {
         host: host.clone(),
         chore: Chore::Scrub,
@@ -142,33 +146,46 @@ fn renewal_window(
     if is_renewed_in_a_window(facts, host, due) {
         return None;
     }
+
     let begins = renewal_begins(settings, record, due, facts.now, zone)?;
     let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
     let mut closes = begins.checked_add(MAX_RENEWAL_TIME).ok()?;
     if closes <= opens {
         return None;
     }
+
     // A renewal that begins late still gets its whole time.
     let has_begun = record.upkeep.tries.get(&chore).is_some_and(|tries| tries.until == closes);
     if !has_begun {
         closes = closes.max(opens.max(facts.now) + MAX_RENEWAL_TIME);
     }
+
     Some(UpkeepWindow { host: host.clone(), chore, opens, closes })
 }
 
 /// Whether a window of `host` gives PVE enough time for the renewal before the owner is warned.
 fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) -> bool {
-    let certificates = facts.ledger.host(host).upkeep.health.certificates.iter();
-    let renewable = certificates.filter(|certificate| certificate.renewed_from().is_some());
-    let Some(ends) = renewable.map(|certificate| certificate.ends).min() else { return false };
+    let Some(ends) = facts
+        .ledger
+        .host(host)
+        .upkeep
+        .health
+        .certificates
+        .iter()
+        .filter(|certificate| certificate.renewed_from().is_some())
+        .map(|certificate| certificate.ends)
+        .min()
+    else {
+        return false;
+    };
+
     let next = |after| facts.policy.next_opening(host, after, &[]).map(|(_, window)| window);
     let first = next(due.max(facts.now - MAX_RENEWAL_TIME));
     std::iter::successors(first, |window| next(window.opens))
         .take(WINDOWS_SEARCHED)
         .take_while(|window| window.opens + MAX_RENEWAL_TIME + EXPIRY_WARNED_BEFORE <= ends)
         .any(|window| {
-            let opens = first_allowed(facts, host, window.opens);
-            opens
+            first_allowed(facts, host, window.opens)
                 .zip(window.closes)
                 .is_some_and(|(opens, closes)| opens + MAX_RENEWAL_TIME <= closes)
         })
@@ -186,10 +203,12 @@ fn renewal_begins(
     if let Some(tries) = last_try.filter(|tries| due <= now && now < tries.until) {
         return Some(tries.until - MAX_RENEWAL_TIME);
     }
+
     let next = |after: &Timestamp| next_timer(Chore::Renewal, *after, zone);
     let timers = std::iter::successors(next(&due.max(now - DAY - MAX_RENEWAL_TIME)), next);
-    let mut tries = timers.map(|fires| clear_of_quiet_hours(settings, fires));
-    tries.find(|begins| now < *begins + MAX_RENEWAL_TIME)
+    timers
+        .map(|fires| clear_of_quiet_hours(settings, fires))
+        .find(|begins| now < *begins + MAX_RENEWAL_TIME)
 }
 
 /// The first time within a day after the timer `fires` from which no quiet hours cut a renewal
@@ -234,15 +253,20 @@ fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timesta
             health.pools.values().filter(|pool| pool.healthy).map(due).min()
         }
         Chore::Renewal => {
-            let renewable = health
+            let due = health
                 .certificates
                 .iter()
-                .filter(|certificate| can_be_renewed(record, certificate, now));
-            let due = renewable.filter_map(Certificate::renewed_from).min()?;
+                .filter(|certificate| can_be_renewed(record, certificate, now))
+                .filter_map(Certificate::renewed_from)
+                .min()?;
+
             // PVE renews all certificates that are due at once. A new one in place of a pinned one
             // would lock `spot` out, so the host is not woken if a pinned one is due too.
-            let pinned = health.certificates.iter().filter(|certificate| certificate.pinned);
-            let mut lockouts = pinned.filter_map(Certificate::renewed_from);
+            let mut lockouts = health
+                .certificates
+                .iter()
+                .filter(|certificate| certificate.pinned)
+                .filter_map(Certificate::renewed_from);
             lockouts.all(|from| due.max(now) + MAX_RENEWAL_TIME < from).then_some(due)
         }
     }
@@ -271,6 +295,7 @@ fn next_timer(chore: Chore, after: Timestamp, zone: &TimeZone) -> Option<Timesta
         };
         zone.to_timestamp(local).ok()
     };
+
     dates.take(DATES_SEARCHED).filter_map(fires).find(|at| *at > after)
 }
 
@@ -290,6 +315,7 @@ pub(crate) fn changes(facts: &Facts<'_>) -> Vec<Entry> {
                 entries.push(Entry::UpkeepTried { host, chore, until: closes });
             }
         }
+
         if record.member {
             let health = record.upkeep.health.updated_by(facts.seen, host);
             if health != record.upkeep.health {

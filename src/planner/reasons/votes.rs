@@ -99,6 +99,7 @@ impl QuorumHosts {
         if !facts.ledger.host(host).member {
             return Reason::new(ReasonSource::Rescue, coded!(REASONS, "rescue"), since);
         }
+
         // Guests move only to a usual voter, not to a host that has the vote because it is on
         // anyway. They also wait until the voter's boot is explained: after a power cut it may
         // merely be the first host that is back.
@@ -118,6 +119,7 @@ fn needed_since(facts: &Facts<'_>, host: &HostName) -> Timestamp {
         let record = facts.ledger.host(other);
         record.off.map(|off| off.at).max(record.drained().map(|drain| drain.since))
     });
+
     let last_loss = departures.max().max(facts.ledger.device_failed);
     facts.ledger.host(host).came_up.max(last_loss).unwrap_or(facts.now)
 }
@@ -139,21 +141,24 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     available.retain(|host| is_available(facts, host));
     if total_votes(facts, available.iter().copied()) < needed {
         // Hosts that are on stay on: none of them can be spared.
-        let on = available.into_iter().filter(|host| facts.seen.is_member(host));
-        let hosts: BTreeSet<HostName> = on.cloned().collect();
+        let hosts: BTreeSet<HostName> =
+            available.into_iter().filter(|host| facts.seen.is_member(host)).cloned().collect();
         let in_vain = facts.seen.quorate == Some(false) && !others_may_be_booting(facts);
         return QuorumHosts { usual: hosts.clone(), hosts, in_vain, ..QuorumHosts::default() };
     }
+
     let (fixed, candidates): (Vec<&HostName>, Vec<&HostName>) =
         available.iter().partition(|host| is_fixed(facts, host));
     let reliable = fixed.into_iter().filter(|host| vote_is_expected(facts, host));
     let open_votes = needed.saturating_sub(total_votes(facts, reliable));
+
     let usual = select_until_quorate(facts, &available, needed);
     available.sort_by_cached_key(|host| preference(facts, host));
     let may_wake = facts.policy.quorum().rescue == Rescue::Wake;
     let (hosts, reported_only) = select_until_quorate(facts, &available, needed)
         .into_iter()
         .partition(|host| may_wake || facts.ledger.host(host).member);
+
     let candidates = candidates.into_iter().cloned().collect();
     QuorumHosts { hosts, usual, candidates, open_votes, reported_only, in_vain: false }
 }
@@ -170,9 +175,15 @@ fn others_may_be_booting(facts: &Facts<'_>) -> bool {
 pub(crate) fn voters_when_others_sleep(facts: &Facts<'_>) -> BTreeSet<HostName> {
     let mut sleepers = by_cost(facts);
     sleepers.retain(|host| !is_fixed(facts, host));
-    let voting = facts.ledger.votes.iter().flat_map(|(_, votes)| votes.keys());
-    let mut on: BTreeSet<HostName> =
-        voting.filter(|host| !sleepers.contains(host)).cloned().collect();
+    let mut on: BTreeSet<HostName> = facts
+        .ledger
+        .votes
+        .iter()
+        .flat_map(|(_, votes)| votes.keys())
+        .filter(|host| !sleepers.contains(host))
+        .cloned()
+        .collect();
+
     let spare = facts.policy.quorum().spare;
     for host in sleepers {
         let count = facts.ledger.vote_count(&on, CountQDevice::Always);
@@ -193,6 +204,7 @@ fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
     } else {
         count.needed.saturating_add(facts.policy.quorum().spare).saturating_sub(count.present)
     };
+
     // Hosts that are not in the policy stay as they are.
     let unmanaged = members.iter().filter(|host| facts.policy.host(host).is_none());
     Some(needed.saturating_sub(total_votes(facts, unmanaged)))
@@ -200,10 +212,12 @@ fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
 
 /// There are enough votes but no quorum: corosync waits until it has seen every host.
 fn corosync_waits_for_all(facts: &Facts<'_>, members: &BTreeSet<HostName>, expected: u32) -> bool {
-    let mut joined = members.iter().map(|host| facts.ledger.host(host).since);
     facts.seen.quorate == Some(false)
         && total_votes(facts, members) > expected / 2
-        && joined.all(|at| at.is_some_and(|at| facts.now > at + QUORUM_FORMS_WITHIN))
+        && members
+            .iter()
+            .map(|host| facts.ledger.host(host).since)
+            .all(|at| at.is_some_and(|at| facts.now > at + QUORUM_FORMS_WITHIN))
 }
 
 /// The host to wake so that `host` may go off, if the other hosts that are on lack its votes.
@@ -215,6 +229,7 @@ pub fn stand_in(facts: &Facts<'_>, host: &HostName) -> Option<HostName> {
     if !on.contains(&host) || remaining >= open_votes {
         return None;
     }
+
     off.into_iter().find(|other| remaining + votes_of(facts, other) >= open_votes).cloned()
 }
 
@@ -235,9 +250,13 @@ pub fn sent_off(facts: &Facts<'_>, host: &HostName) -> bool {
 
 /// The hosts of the policy that have votes: the fixed voters first, then the cheapest.
 fn by_cost<'a>(facts: &Facts<'a>) -> Vec<&'a HostName> {
-    let voting = facts.policy.hosts().keys().filter(|host| votes_of(facts, host) > 0);
-    let (mut fixed, mut others): (Vec<&HostName>, Vec<&HostName>) =
-        voting.partition(|host| is_fixed(facts, host));
+    let (mut fixed, mut others): (Vec<&HostName>, Vec<&HostName>) = facts
+        .policy
+        .hosts()
+        .keys()
+        .filter(|host| votes_of(facts, host) > 0)
+        .partition(|host| is_fixed(facts, host));
+
     let costs = costs(facts, &others);
     fixed.sort_by_key(|host| facts.tier(host));
     others.sort_by_key(|host| (costs[*host], facts.tier(host)));
@@ -301,6 +320,7 @@ fn vote_is_expected(facts: &Facts<'_>, host: &HostName) -> bool {
         return facts.is_always_on(host)
             || !facts.ledger.shows_shutdown(host, &facts.seen.tasks, facts.now);
     }
+
     let is_lost = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
     !is_lost && record.failure(AttemptKind::Wake).is_none()
 }

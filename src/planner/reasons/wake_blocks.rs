@@ -21,10 +21,12 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanR
     {
         return blocked!("off_while_emptied", host).lasting();
     }
+
     // The UPS client shut the host down on low battery. Only a request made after that may wake it.
     if outage::shut_down(facts, host).is_some_and(|at| asked_at <= Some(at)) {
         return blocked!("off_on_battery", host).temporary();
     }
+
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
     // In an outage, scheduled wakes and those for a use wait for the mains. The exception is the
     // use of a machine: hosts that are on may need its storage.
@@ -35,11 +37,13 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanR
     if reasons.iter().all(can_wait) && outage::reported(facts, host, None).is_some() {
         return blocked!("off_on_battery/waits", host).temporary();
     }
+
     if let Some(quiet) = facts.policy.quiet_now(host, facts.now)
         && reasons.iter().all(by_schedule)
     {
         return blocked!("quiet", host).until(quiet.closes).temporary();
     }
+
     Ok(())
 }
 

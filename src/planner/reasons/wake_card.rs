@@ -40,10 +40,13 @@ pub fn endangers_wake<'a>(
     wol: WolState,
     ways: impl IntoIterator<Item = &'a String>,
 ) -> bool {
-    let ways = Vec::from_iter(ways);
+    let ways: Vec<_> = ways.into_iter().collect();
     let uses_packets = ways.is_empty() || ways.iter().any(|way| *way == PACKET);
-    let mut others = ways.iter().filter(|way| **way != PACKET);
-    let has_proven_way = others.any(|way| record.ways.get(*way).is_some_and(|tried| tried.woke));
+    let has_proven_way = ways
+        .iter()
+        .filter(|way| **way != PACKET)
+        .any(|way| record.ways.get(*way).is_some_and(|tried| tried.woke));
+
     record.card.is_setback(wol) && uses_packets && !has_proven_way
 }
 
@@ -58,20 +61,24 @@ pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 /// The blocks of hosts that are on and once woke, but are no longer expected to. They are reported
 /// before a power-off is due.
 pub fn obstacles_of_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
-    let hosts = facts.policy.hosts().keys().filter(|host| {
-        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).hold.is_none();
-        is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
-    });
-    let obstacles = hosts.filter_map(|host| {
-        if facts.proven(host) {
-            worsened_card(facts, host)
-        } else if facts.ledger.test_wakes.contains_key(host) {
-            None
-        } else {
-            lost_proof(facts, host)
-        }
-    });
-    obstacles.collect()
+    facts
+        .policy
+        .hosts()
+        .keys()
+        .filter(|host| {
+            let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).hold.is_none();
+            is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
+        })
+        .filter_map(|host| {
+            if facts.proven(host) {
+                worsened_card(facts, host)
+            } else if facts.ledger.test_wakes.contains_key(host) {
+                None
+            } else {
+                lost_proof(facts, host)
+            }
+        })
+        .collect()
 }
 
 fn lost_proof(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
@@ -92,6 +99,7 @@ fn worsened_card(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     if !endangers_wake(record, record.card.wol, usable(facts, host)) {
         return None;
     }
+
     let card = &record.card.name;
     match record.card.wol {
         WolState::Missing => Some(blocked!("unproven/no_card", host)),

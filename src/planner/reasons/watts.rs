@@ -17,6 +17,7 @@ pub fn known_watts(settings: &Host, record: &HostRecord) -> Option<Watts> {
     let measured_off = if has_meter { record.energy.watts_off() } else { None };
     let measured_on = if has_meter { record.energy.watts_on() } else { None };
     let configured = settings.watts.figures;
+
     let idle = while_on(settings, record)?;
     let off = measured_off.or(configured.map(|watts| watts.off));
     let busy = measured_on.or(configured.map(|watts| watts.busy))?;

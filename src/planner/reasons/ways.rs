@@ -35,12 +35,14 @@ pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
 pub(crate) fn test_tries_another_way(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
+
     // A machine without an uptime counts as booted when it answers, which is slightly after the
     // time of that turn's entries. The margin keeps the way that woke it from seeming older than
     // the boot.
     let came_up = record.came_up.map(|at| at - MAX_ANSWER_LAG);
     let last_round = came_up.max(record.power_offs.back().copied());
     let has_tried_a_way = record.ways.values().any(|tried| Some(tried.at) >= last_round);
+
     let ways = usable(facts, host);
     has_tried_a_way
         && record.power_offs_since(*asked) < ways.len()
