@@ -269,7 +269,7 @@ impl Status {
     /// The blocks to show beside the problems: all except permanent limits of the cluster, and
     /// those that are already listed as a problem.
     pub fn current_blocks(&self) -> impl Iterator<Item = &BlockView> {
-        let problems = Vec::from_iter(&self.problems);
+        let problems: Vec<_> = self.problems.iter().collect();
         self.holds.iter().filter(move |hold| hold.place(None, &problems) == BlockPlace::Blocks)
     }
 
@@ -287,6 +287,7 @@ impl Status {
             .chain(plan.desired.keys())
             .chain(policy.into_iter().flat_map(|policy| policy.hosts().keys()))
             .collect();
+
         let price = service_state.price.as_ref();
         let inputs = StatusInputs { policy, seen, ledger, plan, price };
         let mut hosts: Vec<HostView> =
@@ -294,6 +295,7 @@ impl Status {
         // The sort is stable, so the hosts of one tier stay in the order of their names.
         hosts.sort_by_key(|host| (host.tier.is_none(), host.tier));
         let savings = Savings::together(hosts.iter().map(|host| &host.savings));
+
         Status {
             version: VERSION,
             cluster: seen.cluster.clone().or_else(|| Some(service_state.cluster.clone())),

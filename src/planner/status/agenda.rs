@@ -95,16 +95,19 @@ fn on_demand_sentences(policy: &Policy, name: &HostName, host: &Host) -> Vec<Str
             sentences.push(format!("a magic packet for {guests} wakes it and starts them"));
         }
     }
+
     for rule in policy.guest_rules() {
         if rule.preemptible && rule.prefer.contains(name) {
             let guests = guests_matching(&rule.matches);
             sentences.push(format!("{guests} run there while it is on and has room"));
         }
     }
+
     for full in policy.when_full_rules(name) {
         let hosts = list(&full.hosts);
         sentences.push(format!("it takes over guests when {hosts} use {}", full.limits()));
     }
+
     if let Some(idle) = host.idle {
         let lasts = about(idle.lasts);
         let below = idle.below_percent;
@@ -112,6 +115,7 @@ fn on_demand_sentences(policy: &Policy, name: &HostName, host: &Host) -> Vec<Str
             "it sleeps after {lasts} with less than {below} % of its processors in use"
         ));
     }
+
     for rule in policy.rules().iter().filter(|rule| rule.hosts.contains(name)) {
         sentences.extend(signal_sentences(rule));
     }
@@ -121,6 +125,7 @@ fn on_demand_sentences(policy: &Policy, name: &HostName, host: &Host) -> Vec<Str
                 .to_owned(),
         );
     }
+
     sentences
 }
 
@@ -243,21 +248,31 @@ impl Agenda {
         for window in &mut self.windows {
             window.paused = is_paused(window, published);
         }
+
         let status = &published.status;
         let end = self.end();
         // A booking opens no window on a host that is always on; it is listed among the bookings.
-        let always_on = status.hosts.iter().filter(|host| host.tier == Some(Tier::Low));
-        let always_on = Vec::from_iter(always_on.map(|host| &host.name));
+        let always_on: Vec<_> = status
+            .hosts
+            .iter()
+            .filter(|host| host.tier == Some(Tier::Low))
+            .map(|host| &host.name)
+            .collect();
         self.windows.retain(|window| !always_on.contains(&&window.host));
-        let bookings =
-            status.bookings.iter().filter(|booking| booking.from < end && self.at < booking.until);
-        self.bookings = bookings.cloned().collect();
+        self.bookings = status
+            .bookings
+            .iter()
+            .filter(|booking| booking.from < end && self.at < booking.until)
+            .cloned()
+            .collect();
+
         if self.at < status.at || self.cut_at.is_some() {
             return self;
         }
         let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
         let Some(days) = days else { return self };
         let Some(outlook) = Outlook::of(published, days) else { return self };
+
         for host in status.hosts.iter().filter(|host| host.may_sleep()) {
             let mut hours = outlook.hours(host);
             hours.periods.retain(|period| self.at < period.until && period.from < end);
@@ -299,12 +314,13 @@ impl Agenda {
         let days = days.min(DAYS_AT_MOST);
         let end = from.checked_add(A_DAY * days).unwrap_or(Timestamp::MAX);
         let backups = with_later_runs(policy, backups, from, end);
-        let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS_AT_MOST };
+
+        let mut list = WindowList { windows: Vec::new(), end, max_len: WINDOWS_AT_MOST };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
             // Take one window more than the list can hold: its opening is the time at which the
             // list is cut.
-            let run = stretches::between(&rule.run, from, list.end).take(list.most + 1);
-            let run = Vec::from_iter(run);
+            let run: Vec<_> =
+                stretches::between(&rule.run, from, list.end).take(list.max_len + 1).collect();
             for host in &rule.hosts {
                 let runs = BackupRun::needing(host, &backups);
                 let jobs =
@@ -318,6 +334,7 @@ impl Agenda {
             }
             list.cut();
         }
+
         let cut_at = (list.end < end).then_some(list.end);
         Agenda {
             version: VERSION,
@@ -343,17 +360,16 @@ struct WindowList {
     /// Windows that open from then on are left out.
     end: Timestamp,
     /// The longest that the list may get.
-    most: usize,
+    max_len: usize,
 }
 
 impl WindowList {
     /// Sorts the list, and shortens it if it is too long.
     fn cut(&mut self) {
-        let order = |a: &WindowView, b: &WindowView| {
-            (a.opens, &a.host, &a.policy).cmp(&(b.opens, &b.host, &b.policy))
-        };
-        self.windows.sort_by(order);
-        if let Some(beyond) = self.windows.get(self.most) {
+        self.windows
+            .sort_by(|a, b| (a.opens, &a.host, &a.policy).cmp(&(b.opens, &b.host, &b.policy)));
+
+        if let Some(beyond) = self.windows.get(self.max_len) {
             self.end = beyond.opens;
         }
         let end = self.end;
@@ -412,13 +428,16 @@ mod tests {
             .map(|(from, until)| Window::parse(from, until, "UTC").expect("a window"))
             .collect();
         let from: Timestamp = from.parse().expect("an instant");
-        let tell = |opening: &Opening| {
+
+        let format_window = |opening: &Opening| {
             let closes =
                 opening.closes.map_or("?".into(), |at| at.strftime("%dT%H:%M").to_string());
             format!("{}-{closes}", opening.opens.strftime("%dT%H:%M"))
         };
-        let found = stretches::between(&windows, from, from + SignedDuration::from_hours(hours));
-        found.map(|window| tell(&window)).collect::<Vec<_>>().join(" ")
+        stretches::between(&windows, from, from + SignedDuration::from_hours(hours))
+            .map(|window| format_window(&window))
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     #[test]
@@ -465,12 +484,13 @@ policies:
         let policy = spot_policy::text::must_read(HOME);
         let from = from.parse().expect("an instant");
         let agenda = Agenda::of(&policy, backups, None, from, days);
+
         let time = |at: Timestamp| at.strftime("%dT%H:%M").to_string();
-        let tell = |window: &WindowView| {
+        let format_window = |window: &WindowView| {
             let closes = window.closes.map_or("?".into(), time);
             format!("{} {} {}-{closes}", window.host, window.policy, time(window.opens))
         };
-        agenda.windows.iter().map(tell).collect()
+        agenda.windows.iter().map(format_window).collect()
     }
 
     #[test]
@@ -492,10 +512,12 @@ policies:
             let begin = window("z", 0).opens;
             list.windows.iter().map(|window| window.opens.duration_since(begin).as_mins()).collect()
         };
+
         let windows = [4, 0, 2].map(|minute| window("a", minute)).to_vec();
-        let mut list = WindowList { windows, end, most: 3 };
+        let mut list = WindowList { windows, end, max_len: 3 };
         list.cut();
         assert_eq!((minutes(&list), list.end), (vec![0, 2, 4], end), "it fits");
+
         list.windows.extend([1, 2, 3].map(|minute| window("b", minute)));
         list.cut();
         // Windows that open at the same time are either all shown or all left out.
@@ -507,6 +529,7 @@ policies:
         let dense = HOME.replace("0 2 * * *\", for: 1h", "*/4 * * * * *\", for: 1s");
         let policy = spot_policy::text::must_read(&dense);
         let from: Timestamp = "2026-11-23T00:00:00Z".parse().expect("an instant");
+
         let agenda = Agenda::of(&policy, &[], None, from, 7);
         assert!(agenda.windows.len() <= WINDOWS_AT_MOST);
         let cut = agenda.cut_at.expect("seven days have 151,200 of them");
@@ -543,19 +566,24 @@ policies:
             let shown = shown_windows(backups, "2026-11-23T21:00:00Z", 1);
             shown.into_iter().filter(|line| line.contains("nightly")).collect()
         };
+
         let apart = [due("pbs", "2026-11-24T01:30:00Z"), due("nas", "2026-11-24T05:00:00Z")];
         assert_eq!(
             nightly(&apart),
             ["host2 nightly 24T01:20-?", "host2 nightly 24T02:00-24T03:00"]
         );
+
         let inside = [due("pbs", "2026-11-24T02:30:00Z")];
         assert_eq!(nightly(&inside), ["host2 nightly 24T02:00-?"]);
+
         let touching = [due("pbs", "2026-11-24T03:10:00Z")];
         assert_eq!(nightly(&touching), ["host2 nightly 24T02:00-?"]);
+
         let daily =
             BackupRun { schedule: Some("05:00".into()), ..due("pbs", "2026-11-24T05:00:00Z") };
         let fortnight = shown_windows(&[daily], "2026-11-23T21:00:00Z", 14);
         assert_eq!(fortnight.iter().filter(|line| line.ends_with("T04:50-?")).count(), 14);
+
         let beyond = [due("pbs", "2026-11-25T05:00:00Z")];
         assert_eq!(nightly(&beyond), ["host2 nightly 24T02:00-24T03:00"]);
     }

@@ -32,9 +32,14 @@ pub(super) fn later_runs(
     let Some(zone) = event.zone_of_run(next, zones) else {
         return Vec::new();
     };
-    let runs = event.runs_after(next.max(from), &zone);
+
     let due = |at| BackupRun { stage: BackupStage::Due(at), schedule: None, ..run.clone() };
-    runs.take_while(|at| *at < end).take(RUNS_AT_MOST).map(due).collect()
+    event
+        .runs_after(next.max(from), &zone)
+        .take_while(|at| *at < end)
+        .take(RUNS_AT_MOST)
+        .map(due)
+        .collect()
 }
 
 /// The known `runs`, and those that follow them until `end`.

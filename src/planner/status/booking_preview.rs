@@ -32,6 +32,7 @@ pub fn settled_end(
 ) -> Timestamp {
     let local = facts.policy.zone().map(|zone| from.to_zoned(zone.clone()));
     let Some(midnight) = local.and_then(|from| last_midnight(&from, until)) else { return until };
+
     let just_before = midnight.timestamp() - Duration::from_secs(1);
     let backups = with_later_runs(
         facts.policy,
@@ -39,6 +40,7 @@ pub fn settled_end(
         just_before,
         just_before + BACKUPS_AFFECTED_WITHIN,
     );
+
     // A command is judged before the plan, so its facts do not have the lead times yet.
     facts.leads = lead_times(&facts, &BTreeMap::new());
     let end = end_of_whole_days(&facts, host, &midnight, &backups);
@@ -54,20 +56,20 @@ pub fn booking_effects(
     booking: &OffBooking,
 ) -> Vec<String> {
     let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
-    [
-        Vec::from_iter(preview.vote()),
-        preview.replacements(),
-        Vec::from_iter(preview.obstacle()),
-        Vec::from_iter(preview.unwatched_machine()),
-        preview.leases(),
-        preview.windows(),
-        Vec::from_iter(preview.delayed_window()),
-        Vec::from_iter(preview.stopped_guests()),
-        preview.doors(),
-        Vec::from_iter(preview.dependent_guests()),
-        preview.backups(),
-    ]
-    .concat()
+
+    let mut effects = Vec::new();
+    effects.extend(preview.vote());
+    effects.extend(preview.replacements());
+    effects.extend(preview.obstacle());
+    effects.extend(preview.unwatched_machine());
+    effects.extend(preview.leases());
+    effects.extend(preview.windows());
+    effects.extend(preview.delayed_window());
+    effects.extend(preview.stopped_guests());
+    effects.extend(preview.doors());
+    effects.extend(preview.dependent_guests());
+    effects.extend(preview.backups());
+    effects
 }
 
 /// A booking to have `host` off `from` one time `until` another, and what is needed to foresee its
@@ -93,10 +95,13 @@ impl Preview<'_> {
     /// When the host is on for its vote during the booking.
     fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
         let Preview { facts, plan, host, from, until } = *self;
-        let periods =
-            plan.reports.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
-        let of_host = periods.into_iter().filter(|(voter, _, ends)| voter == host && *ends > from);
-        of_host.map(|(_, begins, ends)| begins.max(from)..ends).collect()
+        plan.reports
+            .vote_outlook
+            .periods(facts.policy, facts.now, until, Ending::Early)
+            .into_iter()
+            .filter(|(voter, _, ends)| voter == host && *ends > from)
+            .map(|(_, begins, ends)| begins.max(from)..ends)
+            .collect()
     }
 
     /// One sentence for each other host that must be on for the quorum for longer than it would
@@ -108,6 +113,7 @@ impl Preview<'_> {
             outlook.pauses.retain(|pause| pause.end != until || pause.start > from);
         }
         let usual = self.voting_times(&unbooked);
+
         let mut sentences = Vec::new();
         for (voter, time) in self.voting_times(&plan.reports.vote_outlook) {
             let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
@@ -151,10 +157,12 @@ impl Preview<'_> {
 
     fn leases(&self) -> Vec<String> {
         let host = self.host;
-        let sentences = self.times_with_lease().into_iter().map(|Range { start, end }| {
-            format!("an earlier request still keeps {host} on from {start:.0} until {end:.0}")
-        });
-        sentences.collect()
+        self.times_with_lease()
+            .into_iter()
+            .map(|Range { start, end }| {
+                format!("an earlier request still keeps {host} on from {start:.0} until {end:.0}")
+            })
+            .collect()
     }
 
     /// When a lease keeps the host on during the booking.
@@ -162,12 +170,15 @@ impl Preview<'_> {
         let Preview { facts, host, from, until, .. } = *self;
         let mut leases = active_with_ends(facts, host);
         leases.extend(facts.ledger.host(host).bookings.iter().cloned());
-        let begun = leases.iter().filter(|lease| lease.since < until);
-        let times = begun.filter_map(|lease| {
-            let end = lease.until.filter(|end| *end > from)?;
-            Some(lease.since.max(from)..end)
-        });
-        times.collect()
+
+        leases
+            .iter()
+            .filter(|lease| lease.since < until)
+            .filter_map(|lease| {
+                let end = lease.until.filter(|end| *end > from)?;
+                Some(lease.since.max(from)..end)
+            })
+            .collect()
     }
 
     fn windows(&self) -> Vec<String> {
@@ -180,13 +191,16 @@ impl Preview<'_> {
                 by_policy.entry(window.policy).or_default().push(lost);
             }
         }
-        let sentences = by_policy.iter().map(|(policy, lost)| match lost[..] {
-            [(from, until)] => {
-                format!("this skips the schedule {policy} from {from:.0} until {until:.0}")
-            }
-            _ => format!("this skips the schedule {policy} {} times", lost.len()),
-        });
-        sentences.collect()
+
+        by_policy
+            .iter()
+            .map(|(policy, lost)| match lost[..] {
+                [(from, until)] => {
+                    format!("this skips the schedule {policy} from {from:.0} until {until:.0}")
+                }
+                _ => format!("this skips the schedule {policy} {} times", lost.len()),
+            })
+            .collect()
     }
 
     fn delayed_window(&self) -> Option<String> {
@@ -206,12 +220,15 @@ impl Preview<'_> {
     }
 
     fn doors(&self) -> Vec<String> {
-        let closed = self.facts.seen.doors.iter().filter(|(_, door)| match &door.behind {
-            DoorTarget::Host(host) => host == self.host,
-            DoorTarget::Guest(guest) => self.is_down_with_host(*guest),
-            DoorTarget::GuestNamed(_) => false,
-        });
-        closed
+        self.facts
+            .seen
+            .doors
+            .iter()
+            .filter(|(_, door)| match &door.behind {
+                DoorTarget::Host(host) => host == self.host,
+                DoorTarget::Guest(guest) => self.is_down_with_host(*guest),
+                DoorTarget::GuestNamed(_) => false,
+            })
             .map(|(door, _)| format!("door {} is closed in that time", Door::name(door)))
             .collect()
     }
@@ -226,11 +243,13 @@ impl Preview<'_> {
             disks.any(|storage| storages.contains(&storage))
                 || needed.into_iter().any(|needed| self.is_down_with_host(needed))
         };
+
         let users = facts.guests().filter(|guest| guest.host != *host).filter(depends);
         let users = list(users.map(|guest| format!("guest {}", guest.vmid)));
         if users.is_empty() {
             return None;
         }
+
         Some(format!(
             "{host} is needed by {users}. It stays on while such a guest runs, but is not \
              woken for one"
@@ -240,20 +259,27 @@ impl Preview<'_> {
     fn backups(&self) -> Vec<String> {
         let Preview { facts, host, .. } = *self;
         let times_on = [self.times_with_vote(), self.times_with_lease()].concat();
-        let jobs = facts.ledger.backups.jobs.iter().filter(|job| job.enabled);
-        let sentences = jobs.filter(|job| self.is_needed_by(job)).filter_map(|job| {
-            let id = &job.id;
-            let mut missed = self.runs_while_off(job);
-            missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
-            match missed[..] {
-                [] => None,
-                [at] => Some(format!("{host} will miss the backup job {id} at {at:.0}")),
-                ref runs => {
-                    Some(format!("{host} will miss {} runs of the backup job {id}", runs.len()))
+
+        facts
+            .ledger
+            .backups
+            .jobs
+            .iter()
+            .filter(|job| job.enabled)
+            .filter(|job| self.is_needed_by(job))
+            .filter_map(|job| {
+                let id = &job.id;
+                let mut missed = self.runs_while_off(job);
+                missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
+                match missed[..] {
+                    [] => None,
+                    [at] => Some(format!("{host} will miss the backup job {id} at {at:.0}")),
+                    ref runs => {
+                        Some(format!("{host} will miss {} runs of the backup job {id}", runs.len()))
+                    }
                 }
-            }
-        });
-        sentences.collect()
+            })
+            .collect()
     }
 
     /// Whether a backup job needs the host, for its storage or for guests that are down with it.
@@ -263,6 +289,7 @@ impl Preview<'_> {
         if (ForeignBackups { policy, seen, ledger }).spared_by(job).contains(host) {
             return false;
         }
+
         let has_storage = job.storage.as_ref().is_some_and(|storage| {
             facts.policy.is_on_for_backups(host, storage) || self.storages().contains(&storage)
         });
@@ -285,10 +312,10 @@ impl Preview<'_> {
             self.facts.policy.zone(),
             just_before,
             self.until + BACKUPS_AFFECTED_WITHIN,
-        );
-        let later = later
-            .into_iter()
-            .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
+        )
+        .into_iter()
+        .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
+
         let is_missed = |at: &Timestamp| {
             self.from <= *at && is_not_ready(self.facts, self.host, self.until, *at)
         };
@@ -297,13 +324,16 @@ impl Preview<'_> {
 
     /// The storages that the host serves, itself or by a guest.
     fn storages(&self) -> Vec<&String> {
-        let served = self.facts.policy.host(self.host).into_iter().flat_map(|host| &host.serves);
-        let by_host = served.filter_map(|served| match served {
-            Serves::Storage { name, .. } => Some(name),
-            Serves::Qnetd => None,
-        });
-        let servers = self.facts.dependencies.servers();
-        let by_guests = servers.filter(|(_, guest)| self.is_down_with_host(*guest));
+        let by_host =
+            self.facts.policy.host(self.host).into_iter().flat_map(|host| &host.serves).filter_map(
+                |served| match served {
+                    Serves::Storage { name, .. } => Some(name),
+                    Serves::Qnetd => None,
+                },
+            );
+        let by_guests =
+            self.facts.dependencies.servers().filter(|(_, guest)| self.is_down_with_host(*guest));
+
         by_host.chain(by_guests.map(|(name, _)| name)).collect()
     }
 
@@ -313,6 +343,7 @@ impl Preview<'_> {
         if guest.host != *self.host {
             return false;
         }
+
         // A guest that is stopped or pinned is not migrated.
         if !guest.status.may_run() || guest.pinned() {
             return true;

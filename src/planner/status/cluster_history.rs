@@ -81,8 +81,8 @@ mod tests {
     fn every_known_kind_is_an_entry() {
         for kind in spot_messages::EntryKind::KNOWN {
             let json = serde_json::json!({ "entry": kind });
-            if let Err(fault) = serde_json::from_value::<Entry>(json) {
-                assert!(fault.to_string().contains("missing field"), "{kind}: {fault}");
+            if let Err(error) = serde_json::from_value::<Entry>(json) {
+                assert!(error.to_string().contains("missing field"), "{kind}: {error}");
             }
         }
     }

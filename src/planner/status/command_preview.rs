@@ -75,8 +75,10 @@ impl GuestPreview {
             GuestOutcome::Stays => (OutcomeCode::Stays, None, None),
             GuestOutcome::Unknown => (OutcomeCode::Unknown, None, None),
         };
-        let unexpected = not_moved.filter(|why| !why.follows_from_policy());
-        let why = unexpected.map(|why| format!("guest {guest} is not migrated, because it {why}"));
+        let why = not_moved
+            .filter(|why| !why.follows_from_policy())
+            .map(|why| format!("guest {guest} is not migrated, because it {why}"));
+
         GuestPreview {
             guest,
             name,
@@ -125,6 +127,7 @@ impl GuestPreview {
                 "may be migrated or stopped; spot is still reading its configuration".to_owned()
             }
         };
+
         if self.in_use && self.interrupted() {
             words += ", although it is in use";
         }
@@ -133,6 +136,7 @@ impl GuestPreview {
                 if self.outcome == OutcomeCode::Hibernates { "resume" } else { "start again" };
             words += &format!(", and will {verb} with {host}");
         }
+
         match self.why.clone().or_else(|| self.possible_loss()) {
             Some(note) => format!("{words} ({note})"),
             None => words,
@@ -159,11 +163,13 @@ impl CommandPreview {
             let known = || ledger.guests.get(&guest).and_then(|record| record.name.clone());
             seen.guests.get(&guest).and_then(|observed| observed.name.clone()).or_else(known)
         };
+
         let is_on = seen.is_member(host);
         let record = ledger.host(host);
         let is_drained = record.drained().is_some();
         let desired = plan.desired.get(host);
         let stays_on = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
+
         let mut guests = Vec::new();
         if is_on {
             let facts = Facts::new(policy, seen, ledger, now.civil);
@@ -177,9 +183,11 @@ impl CommandPreview {
                 guests.push(preview.with_optional_mounts(seen));
             }
         }
+
         // A host that stays on keeps its guests for now, unless it is drained.
         let keeps_guests = stays_on && !is_drained;
         let later_guests = if keeps_guests { std::mem::take(&mut guests) } else { Vec::new() };
+
         let mut reasons = Vec::new();
         let mut needed = Vec::new();
         if is_on && !is_drained {
@@ -193,6 +201,7 @@ impl CommandPreview {
             needed.extend(reasons.iter().cloned());
             needed.extend(blocks.map(|block| block.sentence.clone()));
         }
+
         CommandPreview {
             host: host.clone(),
             guests,
@@ -220,10 +229,14 @@ impl CommandPreview {
 
     /// `guests on host2: desktop will be hibernated; web will be migrated to host1`
     pub fn of_guests(&self) -> Option<String> {
-        let clauses = Vec::from_iter(self.guests.iter().map(|guest| {
-            let name = guest.name.clone().unwrap_or_else(|| format!("guest {}", guest.guest));
-            format!("{name} {}", guest.what_will_happen())
-        }));
+        let clauses: Vec<_> = self
+            .guests
+            .iter()
+            .map(|guest| {
+                let name = guest.name.clone().unwrap_or_else(|| format!("guest {}", guest.guest));
+                format!("{name} {}", guest.what_will_happen())
+            })
+            .collect();
         (!clauses.is_empty()).then(|| format!("guests on {}: {}", self.host, clauses.join("; ")))
     }
 }
@@ -253,6 +266,7 @@ mod tests {
             reasons: vec![],
             reading_card: false,
         };
+
         let sentence = preview.of_guests().unwrap();
         assert!(
             sentence
@@ -278,6 +292,7 @@ mod tests {
             reasons: vec![],
             reading_card: false,
         };
+
         assert_eq!(
             preview.of_guests().unwrap(),
             "guests on host2: office will be migrated to host1; jellyfin will be shut down, although \

@@ -256,44 +256,48 @@ mod tests {
 
     #[test]
     fn a_duration_is_counted_in_the_smallest_fitting_bucket() {
-        let mut spread = DurationHistogram::over(&[1.0, 5.0]);
+        let mut histogram = DurationHistogram::over(&[1.0, 5.0]);
         for seconds in [0, 1, 2, 5, 600] {
-            spread.add(Duration::from_secs(seconds));
+            histogram.add(Duration::from_secs(seconds));
         }
-        assert_eq!(spread.buckets, [(1.0, 2), (5.0, 2), (f64::INFINITY, 1)]);
-        assert_eq!((spread.count, spread.sum), (5, Duration::from_secs(608)));
+
+        assert_eq!(histogram.buckets, [(1.0, 2), (5.0, 2), (f64::INFINITY, 1)]);
+        assert_eq!((histogram.count, histogram.sum), (5, Duration::from_secs(608)));
     }
 
     #[test]
     fn a_request_is_counted_when_sent_and_when_finished() {
-        let mut tally = Counters::default();
+        let mut counters = Counters::default();
         let at = jiff::Timestamp::UNIX_EPOCH;
         let request = Request::PowerOff { host: "host3".into() };
         let intended =
             OperationEvent::Intended { request_id: 7, request, at, by_configured_votes: false };
         let settled =
             |request_id| OperationEvent::Settled { request_id, outcome: Outcome::Overdue };
+
         for event in [intended, settled(7), settled(6)] {
-            tally.record(&Entry::Progress { id: 1, event });
+            counters.record(&Entry::Progress { id: 1, event });
         }
-        assert_eq!(tally.requests, [("power_off", 1)].into());
+
+        assert_eq!(counters.requests, [("power_off", 1)].into());
         let outcomes = [(("earlier", "overdue"), 1), (("power_off", "overdue"), 1)];
-        assert_eq!(tally.outcomes, outcomes.into());
-        assert!(tally.in_flight.is_empty());
+        assert_eq!(counters.outcomes, outcomes.into());
+        assert!(counters.in_flight.is_empty());
     }
 
     #[test]
     fn labels_from_outside_are_limited() {
-        let mut tally = Counters::default();
+        let mut counters = Counters::default();
         for n in 0..1_000 {
-            tally.record(&Entry::WakeFailed {
+            counters.record(&Entry::WakeFailed {
                 host: format!("h{n}").as_str().into(),
                 attempts: 1,
                 no_sender: false,
             });
         }
-        tally.record(&Entry::WakeFailed { host: "h0".into(), attempts: 2, no_sender: false });
-        assert_eq!(tally.hosts.len(), LABELS_AT_MOST);
-        assert_eq!(tally.hosts[&HostName::from("h0")].failed_wakes, 2);
+        counters.record(&Entry::WakeFailed { host: "h0".into(), attempts: 2, no_sender: false });
+
+        assert_eq!(counters.hosts.len(), LABELS_AT_MOST);
+        assert_eq!(counters.hosts[&HostName::from("h0")].failed_wakes, 2);
     }
 }

@@ -61,6 +61,7 @@ impl DoorView {
             (DoorTarget::GuestNamed(_), _) => None,
             (DoorTarget::Guest(_), None) => guest.map(|guest| &guest.host),
         };
+
         let is_open = door_is_open(door, seen, ledger, plan);
         let (state, block) = if is_open {
             (DoorState::Open, None)
@@ -71,6 +72,7 @@ impl DoorView {
         } else {
             (DoorState::Closed, None)
         };
+
         DoorView {
             name: Door::name(holder).to_owned(),
             state,
@@ -111,12 +113,14 @@ impl DoorView {
     pub fn describe_address(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         let Some(own_address) = &self.own_address else { return sentences };
+
         if let Some(address) = own_address.address {
             let ports = own_address.ports.join(", ");
             sentences.push(format!(
                 "spot listens at {address}, port {ports}, while its guest or machine is off"
             ));
         }
+
         if !own_address.reconnecting.is_empty() {
             let clients = list(&own_address.reconnecting);
             let idle = about(Duration::from_secs(self.idle_seconds));
@@ -137,10 +141,11 @@ fn block_of_opening<'p>(
     plan: &'p Plan,
 ) -> Option<&'p Blocked> {
     let awaited_host = host.filter(|host| ledger.host(host).ready.is_none());
-    let mut blocks = plan.blocked.iter().filter(|block| block.code != BlockCode::Door);
-    blocks.find(|block| match block.guest {
-        Some(guest) => door.guest() == Some(guest),
-        None => awaited_host.is_some() && block.host.as_ref() == awaited_host,
+    plan.blocked.iter().filter(|block| block.code != BlockCode::Door).find(|block| {
+        match block.guest {
+            Some(guest) => door.guest() == Some(guest),
+            None => awaited_host.is_some() && block.host.as_ref() == awaited_host,
+        }
     })
 }
 
@@ -162,12 +167,14 @@ fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) 
     if guest.status.is_suspended() {
         return false;
     }
+
     let last = ledger.guests.get(&vmid).and_then(|record| record.last.as_ref());
     // A start has finished that the ledger does not have yet.
     let start = seen.start_of(vmid, last.map(|last| last.at));
     if start.is_some_and(|task| !task.running()) {
         return true;
     }
+
     match last {
         Some(last) => last.what == GuestState::Runs,
         None => guest.status == RunState::Running,
@@ -181,15 +188,16 @@ fn seconds_until_open(door: &Door, host: &HostName, ledger: &Ledger, now: Timest
     if record.ready.is_some() {
         return start;
     }
+
     let boot = Duration::from_secs(record.boot_seconds().unwrap_or(DEFAULT_BOOT_SECONDS));
-    let wake = ledger.waking(host);
-    let elapsed = wake.map_or(Duration::ZERO, |wake| now.duration_since(wake.since).unsigned_abs());
+    let elapsed = ledger
+        .waking(host)
+        .map_or(Duration::ZERO, |wake| now.duration_since(wake.since).unsigned_abs());
     boot.saturating_sub(elapsed).as_secs() + start
 }
 
 pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorView> {
-    let shown = |(holder, door): (&String, &Door)| DoorView::of(holder, door, seen, ledger, plan);
-    seen.doors.iter().map(shown).collect()
+    seen.doors.iter().map(|(holder, door)| DoorView::of(holder, door, seen, ledger, plan)).collect()
 }
 
 #[cfg(test)]
@@ -208,6 +216,7 @@ mod tests {
         let mut ledger = Ledger::default();
         ledger.hosts.entry(host.clone()).or_default().ready = Some(now);
         let door = Door::new(DoorTarget::Host(host.clone()), Duration::ZERO);
+
         for (stage, expected) in [
             (PowerOffStage::Confirming, DoorState::Open),
             (PowerOffStage::PoweringOff, DoorState::Closed),

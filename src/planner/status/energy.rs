@@ -47,13 +47,14 @@ impl EnergyView {
         unwritten: Option<(&str, &BTreeMap<HostName, EnergyUse>)>,
         currency: Option<String>,
     ) -> EnergyView {
-        let known = ledger.hosts.iter().map(|(host, record)| (host, record.energy.clone()));
-        let mut hosts: BTreeMap<&HostName, MonthlyEnergy> = known.collect();
+        let mut hosts: BTreeMap<&HostName, MonthlyEnergy> =
+            ledger.hosts.iter().map(|(host, record)| (host, record.energy.clone())).collect();
         if let Some((month, used)) = unwritten {
             for (host, used) in used {
                 hosts.entry(host).or_default().add(month, used);
             }
         }
+
         let mut together = MonthlyEnergy::default();
         let mut months = Vec::new();
         for (host, energy) in &hosts {
@@ -62,6 +63,7 @@ impl EnergyView {
                 months.push(MonthView::of(month, Some(host), used));
             }
         }
+
         months.extend(together.months().map(|(month, used)| MonthView::of(month, None, used)));
         months.sort_by(|row, other| other.month.cmp(&row.month));
         EnergyView { months, currency }
@@ -90,6 +92,7 @@ impl EnergyView {
             if view.host.is_none() && self.hosts_in(&view.month) <= 1 {
                 continue;
             }
+
             let usage = match &view.host {
                 Some(host) if Some(&view.month) == newest => now(host),
                 Some(_) | None => None,
@@ -98,6 +101,7 @@ impl EnergyView {
             if view.estimated {
                 used.push_str(" (estimated)");
             }
+
             rows.push([
                 view.month.clone(),
                 view.host.as_ref().map_or_else(|| "total".to_owned(), HostName::to_string),
@@ -136,6 +140,7 @@ impl MonthView {
         // A month that has earned money at negative prices is shown as free.
         let money = |cost: i64| Thousandths(u64::try_from(cost / 1_000_000).unwrap_or(0));
         let all = used.all();
+
         MonthView {
             month: month.to_owned(),
             host: host.cloned(),

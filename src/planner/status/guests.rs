@@ -101,6 +101,7 @@ impl From<&GuestRule> for GuestRuleView {
             Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
         };
         let when = rule.use_settings().and_then(|settings| settings.when.as_ref());
+
         GuestRuleView {
             prefer: rule.prefer.clone(),
             otherwise,
@@ -149,6 +150,7 @@ impl StoppedBySpotView {
             | Request::Wake { .. }
             | Request::PowerOff { .. } => return None,
         };
+
         Some(StoppedBySpotView { how, since: sent.requested_at, why })
     }
 }
@@ -211,6 +213,7 @@ pub(super) fn guests(
         let for_guests = desired.leases.iter().filter(|lease| lease.guest.is_some());
         leases.extend(for_guests.map(|lease| (host, lease)));
     }
+
     let matcher = policy.map(Policy::matcher);
     let mut views = Vec::new();
     for (&vmid, guest) in &seen.guests {
@@ -226,10 +229,12 @@ pub(super) fn guests(
         };
         let asked =
             lease_to_start(&leases, ledger, vmid).filter(|lease| !runs || lease.host != guest.host);
+
         let is_shown = runs || stop_record.is_some() || asked.is_some() || left_off.is_some();
         if !is_shown {
             continue;
         }
+
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
         let awaits_host = stop_record.is_some() && ledger.host(&guest.host).ready.is_none();
         let is_stale = runs && (seen.is_absent(&guest.host) || awaits_host);
@@ -244,6 +249,7 @@ pub(super) fn guests(
             ..GuestView::of(vmid, guest, record, matcher.as_ref())
         });
     }
+
     with_needs(views, policy, seen, ledger)
 }
 
@@ -269,18 +275,23 @@ pub fn stopped_guests(
 ) -> Vec<GuestView> {
     let listed: BTreeSet<Vmid> = listed.iter().map(|guest| guest.vmid).collect();
     let matcher = policy.map(Policy::matcher);
-    let others =
-        seen.guests.iter().filter(|(vmid, guest)| !guest.template && !listed.contains(vmid));
-    let view = |(vmid, guest): (&Vmid, &ObservedGuest)| {
-        GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref())
-    };
-    with_needs(others.map(view).collect(), policy, seen, ledger)
+    let views = seen
+        .guests
+        .iter()
+        .filter(|(vmid, guest)| !guest.template && !listed.contains(vmid))
+        .map(|(vmid, guest)| GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref()))
+        .collect();
+
+    with_needs(views, policy, seen, ledger)
 }
 
 /// The templates, which no other list includes.
 pub fn templates(seen: &Observation) -> Vec<GuestView> {
-    let templates = seen.guests.iter().filter(|(_, guest)| guest.template);
-    templates.map(|(vmid, guest)| GuestView::of(*vmid, guest, None, None)).collect()
+    seen.guests
+        .iter()
+        .filter(|(_, guest)| guest.template)
+        .map(|(vmid, guest)| GuestView::of(*vmid, guest, None, None))
+        .collect()
 }
 
 fn with_needs(
@@ -291,15 +302,19 @@ fn with_needs(
 ) -> Vec<GuestView> {
     let Some(policy) = policy else { return guests };
     let dependencies = Dependencies::of(policy, seen, ledger);
+
     for (storage, server) in dependencies.servers() {
         if let Some(guest) = guests.iter_mut().find(|guest| guest.vmid == server) {
             guest.is_backup_server |= is_pbs(seen, storage);
         }
     }
+
     for guest in &mut guests {
         guest.needs = dependencies.needs_of(guest.vmid).collect();
-        let users = dependencies.users_of(guest.vmid);
-        guest.needed_by = users.filter(|user| ledger.guest(*user).runs().is_some()).collect();
+        guest.needed_by = dependencies
+            .users_of(guest.vmid)
+            .filter(|user| ledger.guest(*user).runs().is_some())
+            .collect();
     }
     guests
 }
@@ -318,6 +333,7 @@ impl GuestView {
             sent.map(|rate| format!("while it sends {rate} or more")),
             when.map(|condition| format!("while {condition} is true or its signal cannot be read")),
         ];
+
         let signs = list(signs.into_iter().flatten());
         (!signs.is_empty()).then(|| format!("It counts as in use {signs}."))
     }
@@ -335,6 +351,7 @@ impl GuestView {
     ) -> GuestView {
         let traits = GuestTraits::of(vmid, guest, || record?.name.as_deref());
         let rule = matcher.and_then(|matcher| matcher.rule(&traits));
+
         GuestView {
             vmid,
             kind: guest.kind,
@@ -394,6 +411,7 @@ mod tests {
         let mut ledger = Ledger::default();
         let seen = seen_at(0, RunState::Running);
         poll(&mut ledger, &seen);
+
         let id = 1;
         let request_id = 1;
         let at = seen.at.civil;
@@ -420,6 +438,7 @@ mod tests {
         ] {
             ledger.write(at, &entry, &[]).unwrap();
         }
+
         let hanging = poll(&mut ledger, &seen_at(5, RunState::Stopped)).stop_record.unwrap();
         assert!(hanging.why.unwrap().contains("for its migration to host1"));
 
@@ -428,6 +447,7 @@ mod tests {
         seen.answers.insert(Question::Task(upid), no_such_task);
         poll(&mut ledger, &seen);
         let afterwards = poll(&mut ledger, &seen_at(25, RunState::Stopped));
+
         assert!(!ledger.has_request_for(GUEST));
         assert_eq!(afterwards.stop_record.map(|stopped| stopped.how), Some(StopCause::ShutDown));
     }

@@ -176,8 +176,12 @@ impl HostView {
 
     /// When the last of its reasons to be on ends; `None` if one has no end.
     pub fn reasons_end(&self) -> Option<Timestamp> {
-        let to_be_on = self.reasons.iter().filter(|reason| !reason.keeps_off());
-        let ends: Option<Vec<Timestamp>> = to_be_on.map(|reason| reason.until).collect();
+        let ends: Option<Vec<Timestamp>> = self
+            .reasons
+            .iter()
+            .filter(|reason| !reason.keeps_off())
+            .map(|reason| reason.until)
+            .collect();
         ends?.into_iter().max()
     }
 
@@ -266,6 +270,7 @@ impl WakeAheadView {
             let late = estimate.late_seconds;
             takes = format!("{takes}, plus {late} s because an earlier wake finished late");
         }
+
         let wakes = estimate.due_at();
         let ready = estimate.opens;
         let sentence = match (estimate.delay, estimate.begun) {
@@ -285,6 +290,7 @@ impl WakeAheadView {
             }
             (None, None) => format!("on at {ready}; its wake starts earlier ({takes})"),
         };
+
         WakeAheadView {
             host: host.clone(),
             policy: estimate.policy.clone(),
@@ -362,7 +368,8 @@ impl LeaseView {
             booked_from: lease.tag.booked_from,
             asked_on: lease.tag.asked_on.clone(),
         };
-        let mut pauses = Vec::from_iter(&record.pauses);
+
+        let mut pauses: Vec<_> = record.pauses.iter().collect();
         pauses.sort_by_key(|pause| std::cmp::Reverse(pause.until));
         let pauses = pauses.into_iter().map(|pause| LeaseView {
             wants: Wants::Off,
@@ -373,6 +380,7 @@ impl LeaseView {
             booked_from: None,
             asked_on: None,
         });
+
         leases.into_iter().map(lease).chain(pauses).collect()
     }
 }
@@ -393,6 +401,7 @@ impl StatusInputs<'_> {
         let desired = self.plan.desired.get(name);
         let leases = desired.map_or(&record.leases, |desired| &desired.leases);
         let leases = LeaseView::all(leases, record);
+
         let state = self.plan.state(name);
         let watts = settings.and_then(|host| watts::known_watts(host, record));
         let draw =
@@ -402,6 +411,7 @@ impl StatusInputs<'_> {
             .seen
             .guests_on(name)
             .filter(|(_, guest)| !guest.template && guest.status.may_run());
+
         HostView {
             name: name.clone(),
             node: self.node(name),
@@ -463,22 +473,35 @@ impl StatusInputs<'_> {
         if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
             reason.sentence = "it shut down for the program of `spot drain`".to_owned();
         }
+
         if !reason.keeps_off() {
             return reason;
         }
         let Some(end) = reason.until else { return reason };
-        let mut windows = self.plan.reports.upkeep.iter().map(WindowView::from);
+
         let within = self.seen.at.civil..end;
-        if let Some(WindowView { policy, opens, .. }) =
-            windows.find(|window| window.host == *host && within.contains(&window.opens))
-        {
+        let upkeep = self
+            .plan
+            .reports
+            .upkeep
+            .iter()
+            .map(WindowView::from)
+            .find(|window| window.host == *host && within.contains(&window.opens));
+        if let Some(WindowView { policy, opens, .. }) = upkeep {
             reason.sentence += &format!(", except for {policy} at {opens:.0}");
         }
-        let bookings =
-            self.ledger.host(host).bookings.iter().filter(|booked| within.contains(&booked.since));
-        if let Some(Lease { by, since, .. }) = bookings.min_by_key(|booked| booked.since) {
+
+        let first_booking = self
+            .ledger
+            .host(host)
+            .bookings
+            .iter()
+            .filter(|booked| within.contains(&booked.since))
+            .min_by_key(|booked| booked.since);
+        if let Some(Lease { by, since, .. }) = first_booking {
             reason.sentence += &format!(", but {by} has booked it from {since:.0}");
         }
+
         reason
     }
 
@@ -486,6 +509,7 @@ impl StatusInputs<'_> {
         if !self.seen.is_member(host) {
             return None;
         }
+
         let (code, sentence, remedy, until) = match self.plan.main_reason(host, mode) {
             MainReason::SetAside(cause) => return Some(ReasonView::of(host, cause.clone())),
             MainReason::Needed(reason) => return Some(ReasonView::of(host, reason.into())),

@@ -26,6 +26,7 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
             by_name.entry(escaped(name)).or_default().push(vmid);
         }
     }
+
     let if_unique = |(name, guests): (String, Vec<Vmid>)| match guests[..] {
         [vmid] => Some((vmid, name)),
         _ => None,
@@ -53,6 +54,7 @@ impl LocalClock {
         if then.date() == now.date() {
             return then.strftime("%H:%M").to_string();
         }
+
         let days = (then.timestamp().as_second() - now.timestamp().as_second()).abs() / 86_400;
         let form = match days {
             0..6 => "%a %H:%M",
@@ -101,6 +103,7 @@ mod tests {
         let guests = [(101, "nas"), (201, "desk\u{1b}"), (202, "twin"), (203, "twin"), (204, "")];
         let names = guest_names(guests.iter().map(|(vmid, name)| (Vmid(*vmid), Some(*name))));
         let clock = LocalClock { now: Timestamp::UNIX_EPOCH, zone: TimeZone::UTC };
+
         for (text, shown) in [
             ("guest 101 moved host1 → host2", "guest nas moved host1 → host2"),
             ("blocked: guest 201 waits", "blocked: guest desk\\u{1b} waits"),

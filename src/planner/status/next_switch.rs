@@ -70,6 +70,7 @@ impl Outlook<'_> {
             if host.should_be_off() && host.main_reason.is_none() && gets_vote_back {
                 continue;
             }
+
             host.next_switch = next_switch(&host.state, &hours, now, self.end());
             host.next_reason = next_reason(host, &hours, now);
         }
@@ -116,9 +117,14 @@ fn next_reason(host: &HostView, hours: &HostHours, now: Timestamp) -> Option<Wee
     let main = host.main_reason.as_ref()?;
     let ends = main.until?;
     let (off_at, _) = hours.next_sleep(now);
-    let certain = hours.periods.iter().take_while(|period| !period.open && period.until <= off_at);
-    let mut later = certain.filter(|period| ends < period.until);
-    later.find(|period| period.kind != OnKind::Switching && !main.explains(period)).cloned()
+
+    hours
+        .periods
+        .iter()
+        .take_while(|period| !period.open && period.until <= off_at)
+        .filter(|period| ends < period.until)
+        .find(|period| period.kind != OnKind::Switching && !main.explains(period))
+        .cloned()
 }
 
 #[cfg(test)]
@@ -143,14 +149,17 @@ mod tests {
         let periods =
             vec![period(0, 2, OnKind::Blocked, true), period(2, 6, OnKind::Schedule, false)];
         let hours = HostHours { host: "host2".into(), periods };
+
         assert_eq!(next_switch(&StateCode::On, &hours, at(0), at(9)), None);
     }
 
     #[test]
     fn only_a_time_that_the_forecast_knows_is_announced() {
         use NextSwitch::*;
-        let (on, off) = (StateCode::On, StateCode::Off);
+        let on = StateCode::On;
+        let off = StateCode::Off;
         let wake = |certain| On { at: at(5), certain, because: "evenings".into() };
+
         for (state, periods, expected) in [
             (&on, &[(0, 2, false), (2, 6, false)][..], Some(Off { at: at(6), certain: true })),
             (&on, &[(0, 2, false), (2, 6, true)], Some(Off { at: at(2), certain: false })),
@@ -177,6 +186,7 @@ mod tests {
             };
             let hours =
                 HostHours { host: "host2".into(), periods: periods.iter().map(period).collect() };
+
             assert_eq!(next_switch(state, &hours, at(0), at(9)), expected, "{state} {periods:?}");
         }
     }

@@ -36,6 +36,7 @@ impl CarrierView {
             }
             None => (carried, remedy(carries, inputs)),
         };
+
         let sentence = if inputs.seen.is_member(host) {
             phrase!(REASONS, "night", host, why)
         } else {
@@ -103,6 +104,7 @@ fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
         if policy.host(&guest.host).is_some_and(|host| host.tier == Tier::Low) {
             continue;
         }
+
         let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
         let rule = policy.guest_rule(&traits);
         let may_be_stopped = rule.is_some_and(|rule| rule.otherwise.interrupts());
@@ -112,11 +114,13 @@ fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
             }
             continue;
         }
+
         any_may_be_stopped |= may_be_stopped;
         if !rule.is_some_and(|rule| rule.otherwise.shuts_down()) {
             without_shutdown.push(*vmid);
         }
     }
+
     // Unless the policy says where the QDevice runs, any guest may be running it, so even a guest
     // whose rule allows a stop is kept on.
     let has_voting_qdevice = ledger.device.is_some_and(|device| device.votes > 0);
@@ -128,6 +132,7 @@ fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
                 a policy"
             .to_owned();
     }
+
     let proposes_shutdown = !without_shutdown.is_empty();
     let guests = CarriedGuests { guests: without_shutdown, ..carries.clone() }.named();
     let missing_gib = carries.bytes.div_ceil(1 << 30);
@@ -138,6 +143,7 @@ fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
     if proposes_shutdown {
         remedies.push(format!("set `otherwise: shutdown` for {guests}"));
     }
+
     if remedies.is_empty() {
         return format!("stop or migrate {}", carries.named());
     }
@@ -168,6 +174,7 @@ mod tests {
         let plan = &Plan::default();
         let inputs = StatusInputs { policy: Some(&policy), seen: &seen, ledger, plan, price: None };
         let carries = CarriedGuests { guests: vec![Vmid(153), Vmid(201)], full: vec![], bytes: 0 };
+
         assert_eq!(remedy(&carries, &inputs), "set `otherwise: shutdown` for guest 201");
     }
 }

@@ -48,8 +48,12 @@ impl HostView {
                 let [request] = requests[..] else { return None };
 
                 let mut words = format!("on until {until:.0} for {}", request.by);
-                words.extend(request.guest.map(|guest| format!(", who needs guest {guest}")));
-                words.extend(request.because.as_ref().map(|because| format!(" ({because})")));
+                if let Some(guest) = request.guest {
+                    words += &format!(", who needs guest {guest}");
+                }
+                if let Some(because) = &request.because {
+                    words += &format!(" ({because})");
+                }
                 Some(words)
             }
             (ReasonCode::LeaseRest | ReasonCode::BookedOff, StateCode::Off) => {

@@ -123,6 +123,7 @@ impl PeriodSavings {
         let money = watt_hours.zip(price).map(|(watt_hours, price)| {
             watt_hours.saturating_mul(price.per_kwh_millionths) / 1_000_000
         });
+
         PeriodSavings {
             asleep_seconds: Some(seconds),
             kwh: watt_hours.map(Thousandths),
@@ -136,6 +137,7 @@ impl PeriodSavings {
             (mine, added) => Some(mine.unwrap_or(0) + added.unwrap_or(0)),
         };
         let exact = |value: Option<Thousandths>| value.map(|Thousandths(value)| value);
+
         self.asleep_seconds = sum(self.asleep_seconds, added.asleep_seconds);
         self.kwh = sum(exact(self.kwh), exact(added.kwh)).map(Thousandths);
         self.money = sum(exact(self.money), exact(added.money)).map(Thousandths);
@@ -164,6 +166,7 @@ mod tests {
             began: None,
             gone: None,
         };
+
         let mut ledger = Ledger::default();
         crate::detect::apply(
             &mut ledger,
@@ -193,6 +196,7 @@ mod tests {
                 "currency": "EUR",
             })
         );
+
         let text = serde_json::to_string(&savings).unwrap();
         assert_eq!(serde_json::from_str::<Savings>(&text).unwrap(), savings);
     }
@@ -201,8 +205,10 @@ mod tests {
     fn unknown_values_are_null_and_not_zero() {
         let bare = Savings::of(&off_times(), None, Some(&euros()), at(130)).total;
         assert_eq!((bare.asleep_seconds, bare.kwh, bare.money), (Some(108_000), None, None));
+
         let free = Savings::of(&off_times(), Some(&HOST3), None, at(130)).total;
         assert_eq!((free.kwh, free.money), (Some(Thousandths(1_380)), None));
+
         let unseen = Savings::of(&OffTimes::default(), Some(&HOST3), Some(&euros()), at(130));
         assert_eq!(unseen, Savings::default());
     }
@@ -212,6 +218,7 @@ mod tests {
         let priced = Savings::of(&off_times(), Some(&HOST3), Some(&euros()), at(130));
         let bare = Savings::of(&off_times(), None, None, at(130));
         let sum = Savings::together([&bare, &priced, &Savings::default()].into_iter());
+
         assert_eq!(sum.total.asleep_seconds, Some(216_000));
         assert_eq!((sum.total.kwh, sum.total.money), (priced.total.kwh, priced.total.money));
         assert_eq!((sum.currency.as_deref(), sum.since), (Some("EUR"), priced.since));

@@ -49,6 +49,7 @@ pub fn power_draw(
     {
         return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }
+
     let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);
     let watts = estimated_watts(state, &known_watts(settings, record)?, load)?;
     Some(PowerDraw { watts, measured: false })
@@ -65,6 +66,7 @@ impl Usage {
         let memory = up.and_then(|observed| observed.memory);
         let cpu = up.and_then(|observed| observed.cpu).filter(|cpu| cpu.cores > 0);
         let percent = cpu.map(|cpu| (cpu.used_millicores / u64::from(cpu.cores) / 10).min(100));
+
         Usage {
             cpu_percent: percent,
             memory_used_bytes: memory.map(|memory| memory.used_bytes),

@@ -73,6 +73,7 @@ fn runtime_votes(seen: &Observation) -> Option<VotesView> {
             _ => None,
         })
         .max_by_key(|(asked, _)| *asked)?;
+
     // A host has joined or left since the answer, so it no longer describes the current members.
     if newest.members.keys().cloned().collect::<BTreeSet<_>>() != seen.members() {
         return None;
@@ -81,6 +82,7 @@ fn runtime_votes(seen: &Observation) -> Option<VotesView> {
     if seen.quorate == Some(!newest.quorate) {
         return None;
     }
+
     Some(VotesView {
         expected: Some(newest.expected),
         present: Some(newest.total),

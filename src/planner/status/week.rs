@@ -108,25 +108,31 @@ impl Week {
         let status = &published.status;
         let from = status.at.checked_sub(LENGTH).unwrap_or(Timestamp::MIN);
         let until = status.at.checked_add(LENGTH).unwrap_or(Timestamp::MAX);
+
         let outlook = Outlook::of(published, DAYS);
-        let shown = status.hosts.iter().filter(|host| only.is_none_or(|only| host.name == *only));
-        let hosts: Vec<HostWeek> = shown
+        let hosts: Vec<HostWeek> = status
+            .hosts
+            .iter()
+            .filter(|host| only.is_none_or(|only| host.name == *only))
             .map(|host| {
-                let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
+                let times = times.hosts.get(&host.name).map(Vec::as_slice).unwrap_or_default();
                 let (past, causes) = past_periods_and_totals(times, from, status.at);
                 let planned =
                     outlook.as_ref().map(|outlook| outlook.hours(host).periods).unwrap_or_default();
                 HostWeek { host: host.name.clone(), past, planned, causes }
             })
             .collect();
+
         let cluster = status.cluster.clone();
         let saves_most = best_change(&hosts);
         let at = status.at;
-        let clipped = times
+        let unobserved = times
             .unobserved
             .iter()
-            .map(|time| UnobservedTime { from: time.start.max(from), until: time.end.min(at) });
-        let unobserved = clipped.filter(|time| time.from < time.until).collect();
+            .map(|time| UnobservedTime { from: time.start.max(from), until: time.end.min(at) })
+            .filter(|time| time.from < time.until)
+            .collect();
+
         Week { version: VERSION, cluster, at, from, until, hosts, unobserved, saves_most }
     }
 
@@ -138,8 +144,11 @@ impl Week {
 
     /// The kinds that occur, for the legend.
     pub fn kinds(&self) -> std::collections::BTreeSet<OnKind> {
-        let periods = self.hosts.iter().flat_map(|host| host.past.iter().chain(&host.planned));
-        periods.map(|period| period.kind).collect()
+        self.hosts
+            .iter()
+            .flat_map(|host| host.past.iter().chain(&host.planned))
+            .map(|period| period.kind)
+            .collect()
     }
 }
 
@@ -166,8 +175,10 @@ fn past_periods_and_totals(
         if seconds == 0 {
             continue;
         }
+
         let sentence = cause.sentence.clone();
         WeekPeriod { from, until, kind: cause.kind, sentence, open: false }.append_to(&mut periods);
+
         let watt_seconds = watts.map(|watts| u64::from(watts) * seconds);
         match sums.iter_mut().find(|sum| sum.cause.is_same_as(cause)) {
             Some(sum) => {
@@ -180,6 +191,7 @@ fn past_periods_and_totals(
             None => sums.push(CauseSum { cause, seconds, watt_seconds }),
         }
     }
+
     sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
     let totals = sums.into_iter().map(|CauseSum { cause, seconds, watt_seconds }| {
         let OnCause { kind, code, guest, sentence, remedy } = cause.clone();
@@ -193,10 +205,12 @@ fn past_periods_and_totals(
 /// largest one that they can shorten. Causes are compared by energy if that is known for all of
 /// them, and by hours otherwise.
 fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
-    let all = hosts.iter().flat_map(|week| week.causes.iter().map(|total| (&week.host, total)));
-    let changeable: Vec<(&HostName, &CauseTotal)> = all
+    let changeable: Vec<(&HostName, &CauseTotal)> = hosts
+        .iter()
+        .flat_map(|week| week.causes.iter().map(|total| (&week.host, total)))
         .filter(|(_, total)| total.seconds >= WORTH_A_CHANGE_SECONDS && !total.remedy.is_empty())
         .collect();
+
     let by_energy = changeable.iter().all(|(_, total)| total.watt_hours.is_some());
     let (host, total) = changeable.into_iter().max_by_key(|(_, total)| {
         let is_unrequested =
@@ -204,6 +218,7 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
         let watt_hours = if by_energy { total.watt_hours } else { None };
         (is_unrequested, watt_hours, total.seconds)
     })?;
+
     let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
     let sentence = format!("{host} was on for {}{energy}: {}", total.hours(), total.sentence);
     Some(BestChange { host: host.clone(), sentence, remedy: total.remedy.clone() })
@@ -261,6 +276,9 @@ pub fn kind_name(kind: OnKind) -> String {
 pub fn days(week: &Week, zone: &jiff::tz::TimeZone) -> Vec<(jiff::Zoned, Timestamp)> {
     let first = week.from.to_zoned(zone.clone()).start_of_day().ok();
     let next = |day: &jiff::Zoned| day.tomorrow().and_then(|day| day.start_of_day()).ok();
-    let all = std::iter::successors(first, next).take_while(|day| day.timestamp() < week.until);
-    all.filter_map(|day| Some((day.clone(), next(&day)?.timestamp()))).collect()
+
+    std::iter::successors(first, next)
+        .take_while(|day| day.timestamp() < week.until)
+        .filter_map(|day| Some((day.clone(), next(&day)?.timestamp())))
+        .collect()
 }

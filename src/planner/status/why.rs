@@ -54,6 +54,7 @@ impl Status {
         let concerns_host = |operation: &&OperationView| operation.host == *host;
         let is_cluster_wide = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
         let remedies = shown.holds.iter().map(|hold| hold.remedy.clone());
+
         Some(WhyView {
             version: VERSION,
             cluster: self.cluster.clone(),
@@ -107,8 +108,11 @@ impl Published {
             policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
         let booked = self.status.booked.iter().find(|window| window.host == *host).cloned();
         let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
-        let candidates = scheduled.into_iter().chain(booked).chain(upkeep.cloned());
-        let next_window = candidates
+
+        let next_window = scheduled
+            .into_iter()
+            .chain(booked)
+            .chain(upkeep.cloned())
             .min_by_key(|window| window.opens)
             .map(|window| WindowView { paused: week::is_paused(&window, self), ..window });
         Some(WhyView { next_window, ..self.status.why(host)? })

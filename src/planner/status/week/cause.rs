@@ -39,8 +39,7 @@ fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
     match plan.reports.vote_outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
         // It is not expected to wake. The findings say why if it has been tested before.
         Some((OnKind::Blocked, _)) => {
-            let mut findings = plan.reports.findings.iter();
-            let setback = findings.find(|block| {
+            let setback = plan.reports.findings.iter().find(|block| {
                 matches!(block.code, BlockCode::Unproven | BlockCode::NoSender)
                     && block.host.as_ref() == Some(host)
             });
@@ -92,6 +91,7 @@ fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
             (reason.sentence.clone(), Text::default())
         }
     };
+
     cause(kind, reason.code.as_str(), sentence, remedy)
 }
 

@@ -41,8 +41,12 @@ pub(super) fn periods(
     quiet_until: impl Fn(Timestamp) -> Option<Timestamp>,
 ) -> Vec<WeekPeriod> {
     claims.sort_by_key(|claim| claim.times.start);
-    let edges = claims.iter().flat_map(|claim| [claim.times.start, claim.times.end]);
-    let edges = edges.map(|edge| edge.clamp(within.start, within.end)).chain([within.start]);
+    let edges = claims
+        .iter()
+        .flat_map(|claim| [claim.times.start, claim.times.end])
+        .map(|edge| edge.clamp(within.start, within.end))
+        .chain([within.start]);
+
     let mut coming = claims.iter().peekable();
     let mut present: Vec<&OnClaim> = Vec::new();
     let mut periods = Vec::new();
@@ -51,6 +55,7 @@ pub(super) fn periods(
             present.push(claim);
         }
         present.retain(|claim| claim.times.end > start);
+
         // When the host is on in this stretch: any claim keeps a host on, but only some wake one
         // that is off. `until` means that it stays off.
         let from = match present.iter().map(|claim| claim.wakes).max() {
@@ -66,6 +71,7 @@ pub(super) fn periods(
                 .append_to(&mut periods);
         }
     }
+
     periods
 }
 
@@ -92,8 +98,9 @@ pub(super) fn merged(early: &[WeekPeriod], late: &[WeekPeriod]) -> Vec<WeekPerio
     let edges = early.iter().chain(late).flat_map(|period| [period.from, period.until]);
     for Range { start: from, end: until } in between(edges) {
         let [in_early, in_late] = [early, late].map(|course| {
-            let next = course.get(course.partition_point(|period| period.until <= from));
-            next.filter(|period| period.from <= from)
+            course
+                .get(course.partition_point(|period| period.until <= from))
+                .filter(|period| period.from <= from)
         });
         if let Some(period) = in_early.or(in_late) {
             let open = in_early.is_none() || in_late.is_none();
@@ -119,7 +126,7 @@ pub(super) fn without(
 
 /// The times from each edge to the next.
 fn between(edges: impl Iterator<Item = Timestamp>) -> Vec<Range<Timestamp>> {
-    let mut edges = Vec::from_iter(edges);
+    let mut edges: Vec<_> = edges.collect();
     edges.sort_unstable();
     edges.dedup();
     edges.windows(2).map(|pair| pair[0]..pair[1]).collect()

@@ -19,8 +19,10 @@ pub struct HostHours {
 impl HostHours {
     /// The beginning and the end of each time in which it is on without a break.
     pub fn spans(&self) -> Vec<(Timestamp, Timestamp)> {
-        let unbroken = self.periods.chunk_by(|period, next| period.until == next.from);
-        unbroken.map(|periods| (periods[0].from, periods[periods.len() - 1].until)).collect()
+        self.periods
+            .chunk_by(|period, next| period.until == next.from)
+            .map(|periods| (periods[0].from, periods[periods.len() - 1].until))
+            .collect()
     }
 
     /// When the host is next off, but not before `earliest`, and when it is on again after that.

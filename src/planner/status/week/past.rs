@@ -55,6 +55,7 @@ impl OnTimes {
             }
             _ => {}
         }
+
         self.last_entry = Some(at);
     }
 

@@ -53,19 +53,21 @@ impl<'p> Outlook<'p> {
     pub fn new(
         policy: &'p Policy,
         backups: &[BackupRun],
-        voters: &VoteOutlook,
+        vote_outlook: &VoteOutlook,
         from: Timestamp,
         days: u32,
     ) -> Outlook<'p> {
         let agenda = Agenda::of(policy, &[], None, from, days);
         let times = from..agenda.end();
-        let mut vote_outlook = voters.clone();
+
+        let mut vote_outlook = vote_outlook.clone();
         for rule in policy.rules() {
             let unpriced = unpriced_windows(rule, &times);
             for host in &rule.hosts {
                 let by_policy =
                     || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
                 let outlook = vote_outlook.hosts.entry(host.clone()).or_insert_with(by_policy);
+
                 let lead = outlook.backup_leads.get(&rule.name).copied();
                 let runs = BackupRun::needing(host, backups);
                 let stays = uncertain_windows(policy, rule, &runs, &times).into_iter();
@@ -76,10 +78,14 @@ impl<'p> Outlook<'p> {
                 );
             }
         }
+
         let voters = [Ending::Early, Ending::Late].into_iter().flat_map(|ending| {
-            let periods = vote_outlook.periods(policy, from, times.end, ending).into_iter();
-            periods.map(move |(host, from, until)| VotingTime { ending, host, times: from..until })
+            vote_outlook
+                .periods(policy, from, times.end, ending)
+                .into_iter()
+                .map(move |(host, from, until)| VotingTime { ending, host, times: from..until })
         });
+
         Outlook {
             policy,
             voters: voters.collect(),
@@ -97,20 +103,25 @@ impl<'p> Outlook<'p> {
         for carrier in &status.night {
             vote_outlook.keep_on(&carrier.host, carrier.sentence.clone());
         }
+
         for host in &status.hosts {
             let outlook = vote_outlook.hosts.entry(host.name.clone()).or_default();
             let upkeep = upkeep.iter().filter(|window| window.host == host.name);
             outlook.stays.extend(upkeep.map(|window| {
                 ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
             }));
+
             // A host that a person has sent off goes off even if its next wake is in doubt.
             if down_outlasts_reasons(host) {
                 outlook.obstacle.take_if(|(kind, _)| *kind == OnKind::Blocked);
             }
+
             outlook.stays.extend(blocked_sleep(host, status.at));
             outlook.stays.extend(blocked_power_offs(host, status));
             outlook.stays.extend(inhibited_sleep(host, status));
-            outlook.stays.extend(outlook.has_running_backup.then(|| running_backup(status.at)));
+            if outlook.has_running_backup {
+                outlook.stays.push(running_backup(status.at));
+            }
         }
 
         let policy = policy.as_deref()?;
@@ -129,11 +140,11 @@ impl<'p> Outlook<'p> {
     /// Removes the bookings that will move to another host, and returns each with that host.
     fn take_moving_bookings(
         &self,
-        voters: &mut VoteOutlook,
+        vote_outlook: &mut VoteOutlook,
         status: &Status,
     ) -> Vec<(HostName, ForeseenStay)> {
         let mut moved = Vec::new();
-        for (holder, outlook) in &mut voters.hosts {
+        for (holder, outlook) in &mut vote_outlook.hosts {
             for stay in std::mem::take(&mut outlook.stays) {
                 match self.next_holder(holder, &stay, status) {
                     Some(host) => moved.push((host, stay)),
@@ -201,6 +212,7 @@ impl<'p> Outlook<'p> {
         if outlook.never_returns_if(ending) {
             return Vec::new();
         }
+
         let mut claims = self.direct_claims(&host.name, outlook, ending);
         claims.extend(self.claims_of_users(outlook, ending));
         // A host that is in no policy stays as it is.
@@ -210,6 +222,7 @@ impl<'p> Outlook<'p> {
             let times = self.times.clone();
             claims.push(OnClaim::new(times, OnKind::LeftAlone, &reason.sentence, Wakes::Always));
         }
+
         self.periods(&host.name, outlook, claims)
     }
 
@@ -245,6 +258,7 @@ impl<'p> Outlook<'p> {
         } else if let Some(why) = &outlook.set_aside {
             return vec![throughout(OnKind::LeftAlone, why, Wakes::Always)];
         }
+
         let mut claims = self.window_claims(host, outlook, ending);
         for stay in &outlook.stays {
             let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
@@ -257,6 +271,7 @@ impl<'p> Outlook<'p> {
             ));
         }
         claims.extend(self.vote_claims(host, outlook, ending, &claims));
+
         if let Some(end) = outlook.end_of_min_on {
             let sentence = "its `min_on` keeps it on";
             claims.push(OnClaim::new(
@@ -266,6 +281,7 @@ impl<'p> Outlook<'p> {
                 Wakes::Never,
             ));
         }
+
         // The guests may have left by then, so only the late forecast waits for their backup.
         if ending == Ending::Late {
             claims.extend(outlook.waits_for_backups.iter().map(|wait| {
@@ -276,6 +292,7 @@ impl<'p> Outlook<'p> {
         if let Some((kind, why)) = &outlook.obstacle {
             claims.push(throughout(*kind, why, Wakes::Never));
         }
+
         claims
     }
 
@@ -293,14 +310,17 @@ impl<'p> Outlook<'p> {
             None
         };
         let min_on = settings.map(|settings| settings.min_on).unwrap_or_default();
+
         let mut claims = Vec::new();
-        let windows = self.windows.iter().filter(|window| window.host == *host);
-        for window in windows.filter(|window| !outlook.awaits_prices(&window.policy, window.opens))
-        {
+        let windows = self.windows.iter().filter(|window| {
+            window.host == *host && !outlook.awaits_prices(&window.policy, window.opens)
+        });
+        for window in windows {
             let ends = window.closes.into_iter().chain(idle.map(|idle| window.opens + idle.lasts));
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
             let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
+
             for mut part in effective_claims(&claim, outlook.lead, outlook, ending) {
                 let is_remainder =
                     claim.times.start < part.times.start && part.times.end == claim.times.end;
@@ -313,6 +333,7 @@ impl<'p> Outlook<'p> {
                 claims.push(part);
             }
         }
+
         claims
     }
 
@@ -335,6 +356,7 @@ impl<'p> Outlook<'p> {
                 claims.push(OnClaim::new(until_relieved, OnKind::Vote, &vote, Wakes::Always));
                 continue;
             }
+
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
             // A host that was told to go off does so without further notice.
             if !outlook.is_paused_at(times.end, ending) {
@@ -362,6 +384,7 @@ impl<'p> Outlook<'p> {
         if vote_end >= self.times.end {
             return false;
         }
+
         // The host gets no further notice if its own reasons to be on have only just ended.
         let direct_end = direct_claims
             .iter()
@@ -380,6 +403,7 @@ impl<'p> Outlook<'p> {
             let periods = self.periods(user, outlook, self.direct_claims(user, outlook, ending));
             let hours = HostHours { host: user.clone(), periods };
             let (next_sleep, _) = hours.next_sleep(self.times.start);
+
             for period in hours.periods {
                 let follows_a_wake = !outlook.is_on || next_sleep < period.from;
                 let is_kept_off = if follows_a_wake {
@@ -407,6 +431,7 @@ pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -
     if status.booked.contains(window) {
         return outlook.stays.iter().all(|stay| stay.from != window.opens);
     }
+
     let left = window.opens.max(status.at)..window.drawn_until(None, status.at);
     // No pause applies to a host that is left alone, or to a window for upkeep.
     if left.is_empty() || outlook.set_aside.is_some() || upkeep.contains(window) {
@@ -428,25 +453,28 @@ fn effective_claims(
     if times.is_empty() {
         return Vec::new();
     }
+
     let parts = if *wakes == Wakes::Always {
         Vec::from([times.clone()])
     } else {
         claims::without(times.clone(), outlook.pauses_if(ending))
     };
     let begins_on_time = parts.first().is_some_and(|first| first.start == times.start);
-    let mut carried_out =
-        Vec::from_iter(parts.into_iter().map(|part| OnClaim::new(part, *kind, sentence, *wakes)));
+    let mut effective: Vec<_> =
+        parts.into_iter().map(|part| OnClaim::new(part, *kind, sentence, *wakes)).collect();
+
     if begins_on_time {
         let lead = if lead > SHOWN_LEAD { lead } else { Duration::ZERO };
         for (before, wakes) in [(lead, *wakes), (outlook.shortest_gap_if(ending), Wakes::Never)] {
             for part in
                 claims::without(times.start - before..times.start, outlook.pauses_if(ending))
             {
-                carried_out.push(OnClaim::new(part, OnKind::Switching, "it is needed soon", wakes));
+                effective.push(OnClaim::new(part, OnKind::Switching, "it is needed soon", wakes));
             }
         }
     }
-    carried_out
+
+    effective
 }
 
 fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {
@@ -459,6 +487,7 @@ fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> 
     if rule.cheapest.is_none() {
         return Vec::new();
     }
+
     let stay = |window: Opening| {
         let needs = rule.needs(window)?;
         let latest_end = window.closes?;
@@ -472,6 +501,7 @@ fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> 
             ..open_window(rule, window.opens)
         })
     };
+
     stretches::between(&rule.run, times.start, times.end)
         .take(STAYS_AT_MOST)
         .filter_map(stay)
@@ -494,6 +524,7 @@ fn uncertain_windows(
         };
         return windows.map(stay).collect();
     }
+
     let Some(jobs) = &rule.for_backups else { return Vec::new() };
     let stay = |Opening { opens, closes }| ForeseenStay {
         earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
@@ -501,6 +532,7 @@ fn uncertain_windows(
         trust: Trust::KeepsVote,
         ..open_window(rule, opens)
     };
+
     let runs = with_later_runs(policy, backups, times.start, times.end);
     for_backups(jobs, &runs, times.start, times.end)
         .into_iter()
@@ -515,6 +547,7 @@ fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> 
     let stops_all = |code: &BlockCode| code.blocks_all() || code.stops_all_power_offs();
     let block = status.holds.iter().find(|block| stops_all(&block.code))?;
     let end = host.reasons_end().filter(|end| block.end().is_none_or(|lifted| *end < lifted))?;
+
     let stay = ForeseenStay::open(end, OnKind::Blocked, block.sentence.clone());
     let latest_end = block.end().unwrap_or(stay.latest_end);
     (host.state == StateCode::On).then_some(ForeseenStay {
