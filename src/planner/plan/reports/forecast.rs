@@ -99,8 +99,10 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     if !may_have_to_move(ctx.policy, guest) {
         return None;
     }
+
     let host = guest.host.clone();
     let host_sleeps = tier_allows_sleep(ctx.policy, &host);
+
     let ctx = &ctx.cached_only();
     let mut why = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?;
     // Another rule would not let it move either, as with a device of its own.
@@ -109,6 +111,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     {
         why = NotMoved::Obstacle(lack.sentence);
     }
+
     let departure = departure_without_target(ctx, guest);
     let need = lasting_need(ctx, guest, &only_always_on);
     let fate =
@@ -120,6 +123,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
         Some(need) if stops => format!("it keeps {host} on while it {}", need.sentence),
         Some(_) | None => fate.sentence(&host),
     };
+
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops, remedy })
 }
 
@@ -129,6 +133,7 @@ pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) 
     if !host_sleeps || guest.has_schedule() || guest.preemptible() || may_stop(ctx, guest) {
         return None;
     }
+
     let vmid = guest.vmid;
     let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps));
     let remedy = if let Some(remedy) = missing_rule_remedy(ctx.policy, guest) {
@@ -138,6 +143,7 @@ pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) 
     } else {
         String::new()
     };
+
     let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
     match obstacle {
         Some(why) if guest.host == *host => Some(format!(
@@ -165,9 +171,9 @@ fn targets<'a>(
 
 /// Every guest that will not migrate. Missing facts are asked for.
 pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
-    let hosts = ctx.policy.hosts().keys();
     let hosts_near_edge: BTreeSet<&HostName> =
-        hosts.filter(|host| edge_is_near(ctx, host)).collect();
+        ctx.policy.hosts().keys().filter(|host| edge_is_near(ctx, host)).collect();
+
     let mut forecasts = Vec::new();
     for guest in ctx.guests() {
         let may_run = guest.status != RunState::Stopped && ctx.seen.is_member(&guest.host);
@@ -190,6 +196,7 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     if !may_sleep(ctx, &guest.host) && !prefers_another_host(guest) {
         return;
     }
+
     let is_recent =
         |stamped: &StampedAnswer| ctx.seen.turn_began.since(stamped.asked) < MAX_ANSWER_AGE;
     let first_choice = guest.rule.and_then(|rule| rule.prefer.first());
@@ -211,6 +218,7 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     if needs_facts {
         ctx.ask_for_configuration(guest.vmid);
     }
+
     let ha_status = ctx.seen.answers.get(&Question::HaStatus);
     if guest.ha.is_some() && ha_status.is_none_or(|stamped| is_near_edge && !is_recent(stamped)) {
         ctx.ask(Question::HaStatus);
@@ -267,16 +275,17 @@ guests:
   - { match: { tag: desktop }, prefer: [host3, host1], otherwise: keep-awake }
 "#;
 
-    /// The forecast for a guest with this tag on this host; empty if it will migrate.
+    /// The forecast for a guest with this tag on this host, or `it moves`.
     fn forecast_for(
         tag: &str,
         kind: GuestKind,
         host: &str,
         ha: bool,
-        facts: &GuestFacts,
+        config: &GuestFacts,
     ) -> String {
         let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
         let policy = reading.policy.unwrap();
+
         let guest = ObservedGuest {
             tags: BTreeSet::from([tag.to_owned()]).into(),
             ha: ha.then(|| "started".into()),
@@ -285,12 +294,13 @@ guests:
         let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let mut seen = Observation::blank(asked);
         seen.guests.insert(Vmid(201), guest);
-        let answer = Ok(Answer::Guest(facts.clone().into()));
+        let answer = Ok(Answer::Guest(config.clone().into()));
         seen.answers.insert(Question::Guest(Vmid(201)), StampedAnswer { asked, answer });
-        let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {
+
+        crate::plan::plan_without_journal(&policy, &seen, |ctx| {
             for_guest(ctx, ctx.guest(Vmid(201))?)
-        });
-        found.map_or("it moves".into(), |forecast| forecast.sentence())
+        })
+        .map_or("it moves".into(), |forecast| forecast.sentence())
     }
 
     #[test]
@@ -325,7 +335,9 @@ guests:
             replication_targets: [HostName::from("host2")].into(),
             ..GuestFacts::default()
         };
-        let (vm, ct) = (GuestKind::Vm, GuestKind::Ct);
+        let vm = GuestKind::Vm;
+        let ct = GuestKind::Ct;
+
         let table = [
             forecast_for("desktop", vm, "host3", false, &plain),
             forecast_for("desktop", vm, "host3", false, &disk),
@@ -345,6 +357,7 @@ guests:
             forecast_for("desktop", vm, "host1", true, &plain),
             forecast_for("desktop", vm, "host3", false, &replicated),
         ];
+
         assert_eq!(table.join("\n"), EXPECTED);
     }
 

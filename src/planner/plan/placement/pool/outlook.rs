@@ -143,6 +143,7 @@ impl HostOutlook {
         let is_on = state.serves() || matches!(state, HostState::Waking(_));
         let mut outlook = HostOutlook { is_on, ..HostOutlook::by_policy(settings) };
         let Some(desired) = ctx.desired_state(host) else { return outlook };
+
         if let Some(cause) = desired.left_alone.as_ref().or(desired.drained.as_ref()) {
             let is_sent_off = desired.left_alone.is_none() && record.is_sent_off_after_drain();
             // The forecast for the reply to `spot up` is made before the wake has begun.
@@ -150,6 +151,7 @@ impl HostOutlook {
                 && desired.wanted()
                 && may_wake(ctx, host, &desired.reasons).is_ok();
             let is_on = is_on || is_woken;
+
             outlook.set_aside = (is_on && !is_sent_off).then(|| cause.sentence.clone());
             outlook.pauses.push(beginning(ctx)..Timestamp::MAX);
             outlook.pauses_against_demand.clone_from(&outlook.pauses);
@@ -157,6 +159,7 @@ impl HostOutlook {
                 return outlook;
             }
         }
+
         let present = ctx
             .reasons(host)
             .iter()
@@ -165,14 +168,17 @@ impl HostOutlook {
             guest_elsewhere: GuestElsewhere::of(ctx, host, booking),
             ..ForeseenStay::booked(booking)
         });
+
         outlook.add_pauses(ctx, host);
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
         let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + MAX_UNKNOWN_LENGTH);
+
         outlook.lead = ctx.lead(host);
         if matches!(settings.ahead, WakeAhead::Auto) {
             outlook.allow_for_starts(ctx, host);
         }
+
         HostOutlook {
             obstacle: obstacle(ctx, host),
             end_of_min_on: foreseen_end_of_min_on(ctx, host, settings, desired),
@@ -203,10 +209,12 @@ impl HostOutlook {
         if let Some(pause) = pauses(ctx, host).into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
         }
+
         let later_demand = Wish::demand(Timestamp::MAX);
         if let Some(pause) = pause_against(ctx, host, later_demand).filter(lasts) {
             self.pauses_against_demand.push(beginning(ctx)..pause.end());
         }
+
         for booking in &ctx.ledger.host(host).off_bookings {
             self.pauses.push(booking.from..booking.until);
             self.pauses_against_demand.push(booking.from..booking.until);
@@ -225,10 +233,12 @@ impl HostOutlook {
             Some(measured) if has_begun => Duration::from_secs(measured),
             Some(_) | None => self.lead.saturating_sub(Duration::from_secs(seconds_for_incoming)),
         };
+
         for (policy, jobs) in ctx.policy.backups(host) {
             let starts = backup_needs::time_after_a_sleep(ctx, host, policy);
             self.backup_leads.insert(policy.to_owned(), boot + starts.saturating_sub(jobs.before));
         }
+
         if seconds_for_incoming == 0
             || ctx.next_opening(host).is_some_and(|window| window.for_backups)
         {
@@ -237,9 +247,11 @@ impl HostOutlook {
                     guest.record.runs().is_some() && guest.may_sleep_with_host();
                 guest.record.should_run() || will_stop_with_host
             });
-            let delays =
-                restarted.filter_map(|guest| ctx.seen.guest_facts(guest.vmid)?.startup_seconds);
-            self.lead = boot + Duration::from_secs(delays.map(u64::from).sum());
+            let delay_seconds = restarted
+                .filter_map(|guest| ctx.seen.guest_facts(guest.vmid)?.startup_seconds)
+                .map(u64::from)
+                .sum();
+            self.lead = boot + Duration::from_secs(delay_seconds);
         }
     }
 
@@ -333,6 +345,7 @@ impl ForeseenStay {
         if is_foreseen || follows_users {
             return None;
         }
+
         let trust = if !is_independent_of_vote(reason) || reason.kind() == OnKind::Guests {
             Trust::Ignored
         } else if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
@@ -344,9 +357,11 @@ impl ForeseenStay {
         } else {
             Trust::From(reason.since)
         };
+
         let open = ForeseenStay::open(beginning(ctx), reason.kind(), reason.sentence.clone());
         let is_routine = reason.kind() == OnKind::Schedule;
         let stay = ForeseenStay { from: reason.since.min(open.from), trust, is_routine, ..open };
+
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let early_end = lease::early_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
@@ -376,6 +391,7 @@ impl ForeseenStay {
     fn for_use(ctx: &PlanContext<'_>, host: &HostName) -> Option<ForeseenStay> {
         let guest =
             awaited_guests(ctx, host).min_by_key(|guest| !use_state(ctx, *guest).is_in_use())?;
+
         let sentence = phrase!(REASONS, "at_work/guest", guest = guest.vmid);
         let mut stay = ForeseenStay::open(beginning(ctx), OnKind::InUse, sentence);
         if !use_state(ctx, guest).is_in_use() {
@@ -394,6 +410,7 @@ impl GuestElsewhere {
         if requests::is_host_certain(ctx, holder, booking) || (runs && is_evacuated) {
             return None;
         }
+
         Some(GuestElsewhere { vmid: guest.vmid, host: guest.host.clone(), runs })
     }
 }
@@ -457,6 +474,7 @@ fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> 
         Some(present) if !will_be_tested => present,
         Some(_) | None => LastingObstacle::StuckGuest(stuck_after_its_start(ctx, host)?),
     };
+
     Some(match obstacle {
         LastingObstacle::UnreliableWake => {
             (OnKind::Blocked, wake_card::obstacle(ctx, host)?.sentence)
@@ -477,11 +495,16 @@ fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<HostName> {
     let all_hosts = |_: &HostName| true;
     let has_needed_guest = kept_for_others(ctx, server, &all_hosts).is_some()
         && kept_for_others(ctx, server, &only_always_on).is_none();
-    let users = ctx.policy.hosts().keys().filter(|user| {
-        keeps_server_on(ctx, user, server)
-            || (has_needed_guest && needs_guest_of(ctx, user, server))
-    });
-    users.cloned().collect()
+
+    ctx.policy
+        .hosts()
+        .keys()
+        .filter(|user| {
+            keeps_server_on(ctx, user, server)
+                || (has_needed_guest && needs_guest_of(ctx, user, server))
+        })
+        .cloned()
+        .collect()
 }
 
 /// Whether a guest of `server` is needed for as long as the host `user` is on.
