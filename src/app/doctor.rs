@@ -439,7 +439,7 @@ impl<'a> DoctorContext<'a> {
         self.reports.get(host)?.as_ref().ok()
     }
 
-    fn host_policy(&self, host: &HostName) -> Option<&'a spot_policy::Host> {
+    fn host_policy(&self, host: &HostName) -> Option<&'a spot_policy::HostSettings> {
         self.policy?.host(host)
     }
 

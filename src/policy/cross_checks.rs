@@ -14,7 +14,7 @@ use super::guests::GuestDraft;
 use super::hosts::HostDraft;
 use super::rules::RuleDraft;
 use super::text::{Completeness, FileDraft, ParsedFile};
-use super::{Condition, GuestRule, Host, Match, Policy, Rule, outlook};
+use super::{Condition, GuestRule, HostSettings, Match, Policy, Rule, outlook};
 
 /// PVE recommends at most 32 nodes; eight times that is a mistake.
 const MOST_HOSTS: usize = 256;
@@ -100,7 +100,7 @@ fn zone(files: &[ParsedFile<'_>]) -> Option<TimeZone> {
 }
 
 /// All hosts by name. Duplicate names, nodes and MAC addresses are errors.
-fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
+fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, HostSettings> {
     let mut hosts = BTreeMap::new();
     let mut nodes: BTreeMap<String, HostName> = BTreeMap::new();
     let mut macs: BTreeMap<Mac, HostName> = BTreeMap::new();
@@ -164,7 +164,7 @@ fn names_are_unique(files: &mut [ParsedFile<'_>]) {
     }
 }
 
-fn some_host_exists(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn some_host_exists(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, HostSettings>) {
     if hosts.is_empty()
         && let Some(ParsedFile { reader, .. }) = files.first_mut()
     {
@@ -174,7 +174,7 @@ fn some_host_exists(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Hos
 }
 
 /// Every host that a rule, a guest, a relay or `voters` refers to must be described in some file.
-fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, HostSettings>) {
     // An invalid file may describe further hosts after the point where parsing stopped.
     let possible_hosts: BTreeSet<String> = files
         .iter()
@@ -210,7 +210,10 @@ fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
     }
 }
 
-fn accepted_problems_can_occur(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn accepted_problems_can_occur(
+    files: &mut [ParsedFile<'_>],
+    hosts: &BTreeMap<HostName, HostSettings>,
+) {
     let hosts: Vec<_> = hosts.keys().map(HostName::as_str).collect();
     for ParsedFile { reader, draft, .. } in files {
         for (item, place) in &draft.accepted {
@@ -230,7 +233,10 @@ fn keys_in(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-fn low_hosts_need_no_window(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn low_hosts_need_no_window(
+    files: &mut [ParsedFile<'_>],
+    hosts: &BTreeMap<HostName, HostSettings>,
+) {
     for ParsedFile { reader, draft, .. } in files {
         for (name, place) in draft.rules.iter().flat_map(|rule| &rule.hosts) {
             if hosts.get(name).is_some_and(|host| host.tier == Tier::Low) {

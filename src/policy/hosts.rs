@@ -27,7 +27,7 @@ use crate::describe::{Describe, Keyword, impl_describe, length};
 
 section! {
     /// The settings of one host.
-    pub struct Host {
+    pub struct HostSettings {
         /// `low` is always on: never powered off, and woken again after a power cut if it has a
         /// `mac`. `medium` and `high` are powered off unless they have a reason to be on, such as a
         /// schedule.
@@ -88,7 +88,7 @@ section! {
     }
 }
 
-impl Host {
+impl HostSettings {
     /// Where the host's magic packets go, as used in requests.
     pub fn wol_targets(&self) -> Vec<WolTarget> {
         let target = |mac: &Mac| WolTarget {
@@ -262,7 +262,7 @@ impl Describe for BTreeSet<Inhibitor> {
 pub(crate) struct HostDraft {
     pub name: HostName,
     pub place: Position,
-    pub host: Host,
+    pub host: HostSettings,
     pub node_place: Position,
     pub macs: Vec<(Mac, Position)>,
     pub relay: Option<(HostName, Position)>,
@@ -292,7 +292,7 @@ fn host(
     }
 
     let name = HostName::new(brief(name));
-    let mut host = Host::default();
+    let mut host = HostSettings::default();
     let mut node_place = at.key_place();
     ctx.placed = Default::default();
     if at.node.is_nothing() {
@@ -301,8 +301,8 @@ fn host(
             "this host has no settings",
             "write at least its tier: `{ tier: high }`",
         );
-    } else if let Some(fields) = reader.fields(at, Host::KEYS) {
-        host = Host::take(reader, &fields, ctx);
+    } else if let Some(fields) = reader.fields(at, HostSettings::KEYS) {
+        host = HostSettings::take(reader, &fields, ctx);
         node_place = fields.given("node").map_or(node_place, |at| at.place());
         add_warnings(reader, &fields, &name, &host);
     }
@@ -321,7 +321,12 @@ fn host(
 }
 
 /// Warns of settings that have no effect, or keep `spot` from its work.
-fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, host: &Host) {
+fn add_warnings(
+    reader: &mut Reader<'_>,
+    fields: &Fields<'_>,
+    name: &HostName,
+    host: &HostSettings,
+) {
     let tier = fields.given("tier").filter(|at| !reader.refused(at)).map(|_| host.tier);
     let by = &host.wake.by;
     if !fields.has("mac") && by.iter().any(|way| way == PACKET) {

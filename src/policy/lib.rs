@@ -53,7 +53,7 @@ use calendar::Opening;
 pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
 pub use guests::{GuestRule, Match, STAYS_AFTER_GUEST};
-pub use hosts::{Host, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
+pub use hosts::{HostSettings, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
 pub use in_use::{BytesPerSecond, InUse, UseSettings};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -71,7 +71,7 @@ pub const STOP_TAG: &str = "spot-stop";
 /// The validated contents of all policy files.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Policy {
-    pub hosts: BTreeMap<HostName, Host>,
+    pub hosts: BTreeMap<HostName, HostSettings>,
     pub guests: Vec<GuestRule>,
     pub rules: Vec<Rule>,
     pub quorum: QuorumPolicy,
@@ -93,11 +93,11 @@ impl PartialEq for RuleFiles {
 }
 
 impl Policy {
-    pub fn hosts(&self) -> &BTreeMap<HostName, Host> {
+    pub fn hosts(&self) -> &BTreeMap<HostName, HostSettings> {
         &self.hosts
     }
 
-    pub fn host(&self, name: &HostName) -> Option<&Host> {
+    pub fn host(&self, name: &HostName) -> Option<&HostSettings> {
         self.hosts.get(name)
     }
 

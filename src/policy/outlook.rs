@@ -18,7 +18,7 @@ use super::calendar::{HORIZON_DAYS, Opening, Window};
 use super::guests::GuestDraft;
 use super::rules::RuleDraft;
 use super::text::ParsedFile;
-use super::{Host, Policy, stretches};
+use super::{HostSettings, Policy, stretches};
 
 /// The maximum number of openings compared with quiet hours, over all windows and hosts: five years
 /// of a typical home. Openings beyond that are not checked.
@@ -184,7 +184,7 @@ struct QuietEffect {
 }
 
 impl QuietEffect {
-    fn of(window: &Window, host: &Host, now: Timestamp, budget: &mut u32) -> QuietEffect {
+    fn of(window: &Window, host: &HostSettings, now: Timestamp, budget: &mut u32) -> QuietEffect {
         let mut effect = QuietEffect::default();
         let mut opening = window.open_at(now).or_else(|| window.next_after(now));
         let end = end(now);

@@ -19,7 +19,7 @@ use spot_model::HostName;
 use windows::{dated, later, windows};
 
 use super::keys::{KeyChange, Section};
-use super::{Host, Policy, Rule};
+use super::{HostSettings, Policy, Rule};
 
 /// Longer lists are cut off, because they would not be read.
 const SENTENCES_AT_MOST: usize = 20;
@@ -77,7 +77,12 @@ fn hosts(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
     changes.extend(new.map(|(name, host)| format!("{name} is new, tier {}", host.tier)));
 }
 
-fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<String>) {
+fn settings(
+    name: &HostName,
+    before: &HostSettings,
+    after: &HostSettings,
+    changes: &mut Vec<String>,
+) {
     let mut settings = before.changes(after);
     // `mac` and `wake` are compared together below, by their fingerprint.
     settings.retain(|change| !["mac", "wake"].contains(&change.key));

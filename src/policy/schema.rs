@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::keys::Section;
 use super::patterns::{HOST, defined, definitions, with};
-use super::{Host, Migrations, QuorumPolicy, accept, guests, rules, windows};
+use super::{HostSettings, Migrations, QuorumPolicy, accept, guests, rules, windows};
 
 /// The schema of one policy file, as JSON Schema draft 2020-12.
 pub fn schema() -> Value {
@@ -33,7 +33,7 @@ pub fn schema() -> Value {
                 "type": "object",
                 "description": "Every host of the cluster, by the name you use for it.",
                 "propertyNames": {"pattern": HOST},
-                "additionalProperties": Host::schema(),
+                "additionalProperties": HostSettings::schema(),
             },
             "guests": described(
                 guests::schema(),
@@ -161,7 +161,7 @@ mod tests {
         let more =
             "any: else: hibernate: replication: locks: ceph: ha: stay_tag: restart: pinned: by:";
         // The reader and the schema of these follow from the same rows.
-        let rows = [Host::KEYS, Rule::KEYS, GuestRule::KEYS].concat();
+        let rows = [HostSettings::KEYS, Rule::KEYS, GuestRule::KEYS].concat();
         for key in found.into_iter().filter(|key| !rows.contains(&key.as_str())) {
             let stands =
                 EVERY_KEY.contains(&format!("{key}:")) || more.contains(&format!("{key}:"));
@@ -257,7 +257,7 @@ mod tests {
         let known = std::fs::read_to_string(place).expect("docs/reference/policy.md");
         let mut manual = known.clone();
         for (head, keys, schema) in [
-            ("hosts: { NAME: … }", Host::KEYS, &of("hosts")["additionalProperties"]),
+            ("hosts: { NAME: … }", HostSettings::KEYS, &of("hosts")["additionalProperties"]),
             ("guests: [{ … }]", GuestRule::KEYS, guests),
             ("policies: [{ … }]", &rules::keys(), policies),
             ("quorum: { … }", QuorumPolicy::KEYS, of("quorum")),

@@ -11,7 +11,7 @@ use spot_messages::list;
 use spot_model::{HostName, Tier};
 
 use super::calendar::Opening;
-use super::{Host, Policy, outlook};
+use super::{HostSettings, Policy, outlook};
 
 /// Votes in corosync.conf by host, and those of a QDevice that stays available.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -114,7 +114,7 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
 /// Fixed voters and hosts without an address for waking are never powered off, so they are in none
 /// of the sets.
 pub fn off_together(policy: &Policy, now: Timestamp) -> Vec<BTreeSet<&HostName>> {
-    let may_sleep = |host: &Host| host.tier != Tier::Low && host.can_wake();
+    let may_sleep = |host: &HostSettings| host.tier != Tier::Low && host.can_wake();
     // The number of open windows for each host.
     let mut open: BTreeMap<&HostName, u32> = policy
         .hosts()

@@ -21,7 +21,7 @@ use spot_model::{
 };
 use spot_planner::ledger::{HostRecord, Ledger, Pause, Presence};
 use spot_planner::reasons::dependencies::Dependencies;
-use spot_policy::{Condition, Host, Inhibitor, Policy};
+use spot_policy::{Condition, HostSettings, Inhibitor, Policy};
 
 use super::ServiceSettings;
 
@@ -92,7 +92,7 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
 /// What [`may_power_off`] knows about one host.
 struct HostFacts<'a> {
     name: &'a HostName,
-    rules: &'a Host,
+    rules: &'a HostSettings,
     record: &'a HostRecord,
     /// The guests whose leases a `rest_when` suspends.
     suspended_guests: &'a [Vmid],

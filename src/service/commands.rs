@@ -51,7 +51,7 @@ use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::plan::reports::upkeep::suspension_warning;
 use spot_planner::reasons::{Facts, active, requests, sender};
 use spot_planner::status::CommandWant;
-use spot_policy::{Host, Policy};
+use spot_policy::{HostSettings, Policy};
 pub(super) use times::CommandForecast;
 
 use super::{Command, CommandReply, GuestRef};
@@ -261,7 +261,7 @@ impl CommandContext<'_> {
     fn for_each_host(
         &self,
         hosts: &[HostName],
-        judge: impl Fn(&HostName, &Host) -> Result<Accepted, CommandReply>,
+        judge: impl Fn(&HostName, &HostSettings) -> Result<Accepted, CommandReply>,
     ) -> Result<Accepted, CommandReply> {
         if hosts.is_empty() {
             return Err(CommandReply::refused("no host was named", self.known_hosts()));
@@ -284,7 +284,7 @@ impl CommandContext<'_> {
     }
 
     /// The settings of a host, if both the policy and the cluster know it.
-    fn known_host(&self, name: &HostName) -> Result<&Host, CommandReply> {
+    fn known_host(&self, name: &HostName) -> Result<&HostSettings, CommandReply> {
         let Some(policy) = self.policy else { return Err(refused!("no_policy")) };
         let Some(host) = policy.host(name) else {
             return Err(match self.guest_number(&GuestRef::Name(name.to_string())) {
@@ -344,7 +344,7 @@ impl CommandContext<'_> {
         }
     }
 
-    fn ensure_not_low(&self, name: &HostName, host: &Host) -> Result<(), CommandReply> {
+    fn ensure_not_low(&self, name: &HostName, host: &HostSettings) -> Result<(), CommandReply> {
         match host.tier {
             Tier::Low => Err(refused!("is_low", host = name)),
             Tier::Medium | Tier::High => Ok(()),

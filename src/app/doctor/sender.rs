@@ -11,7 +11,7 @@ use spot_messages::{BlockCode, list};
 use spot_model::{HostName, Observation, SendErrors, SendFailure};
 use spot_planner::ledger::Ledger;
 use spot_planner::reasons::{Facts, sender};
-use spot_policy::{Host, Policy};
+use spot_policy::{HostSettings, Policy};
 use spot_remote::control::Admin;
 use spot_service::journal::Journal;
 
@@ -106,7 +106,7 @@ async fn observe_relays(
 /// How the interfaces of this machine relate to the network of one host.
 struct Route<'a> {
     name: &'a HostName,
-    host: &'a Host,
+    host: &'a HostSettings,
     /// The host's addresses in the networks from which it can be woken.
     addresses: Vec<IpAddr>,
     /// The local interfaces that share a subnet with one of them.
@@ -119,7 +119,7 @@ impl<'a> Route<'a> {
     fn find(
         doctor: &DoctorContext<'_>,
         name: &'a HostName,
-        host: &'a Host,
+        host: &'a HostSettings,
         with_ipv4: &'a [String],
     ) -> Route<'a> {
         let report = doctor.report(name);
@@ -234,7 +234,7 @@ mod tests {
             (Some("eth1"), None, "eth0", None, None),
             (None, None, "docker0", Some("vmbr0"), Some("CAP_NET_RAW")),
         ] {
-            let mut host = Host::default();
+            let mut host = HostSettings::default();
             host.wake.interface = named.map(str::to_owned);
             host.wake.relay = relay.map(HostName::from);
             let route = Route {

@@ -8,7 +8,7 @@ use spot_messages::{BlockCode, list};
 use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
 use spot_planner::reasons::wake_card::endangers_wake;
-use spot_policy::Host;
+use spot_policy::HostSettings;
 use spot_pve::{Nic, ReportFacts, nics_behind};
 use spot_service::journal::Journal;
 
@@ -52,7 +52,7 @@ fn check_broadcasts(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
 async fn check_mac(
     doctor: &DoctorContext<'_>,
     name: &HostName,
-    host: &Host,
+    host: &HostSettings,
     findings: &mut DoctorFindings,
 ) {
     let mut results =
@@ -108,7 +108,7 @@ async fn compare_with_pve(
     doctor: &DoctorContext<'_>,
     name: &HostName,
     node: &str,
-    host: &Host,
+    host: &HostSettings,
     nics: Option<&[Nic]>,
     results: &mut CheckRecorder<'_>,
 ) {
@@ -185,7 +185,11 @@ fn prevents_wake(state: WolState) -> bool {
     }
 }
 
-fn reported_card(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Option<WakeCard> {
+fn reported_card(
+    doctor: &DoctorContext<'_>,
+    name: &HostName,
+    host: &HostSettings,
+) -> Option<WakeCard> {
     WakeCard::best_for(&doctor.report(name)?.cards, &host.macs)
 }
 
@@ -194,7 +198,7 @@ fn reported_card(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Op
 fn check_card(
     doctor: &DoctorContext<'_>,
     name: &HostName,
-    host: &Host,
+    host: &HostSettings,
     record: Option<&HostRecord>,
     findings: &mut DoctorFindings,
 ) {
@@ -334,7 +338,7 @@ fn list_nics(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> Strin
 
 /// Whether `spot` has seen the host wake, and its present settings are proven. `proven: true`
 /// alone does not count: it sets `proof`, but not `proven_at`.
-pub(super) fn has_woken(host: &Host, record: &HostRecord) -> bool {
+pub(super) fn has_woken(host: &HostSettings, record: &HostRecord) -> bool {
     record.proven_at.is_some() && record.proof == Some(host.wake_fingerprint())
 }
 
@@ -353,7 +357,7 @@ enum WakeProof<'a> {
 }
 
 impl<'a> WakeProof<'a> {
-    fn of(host: &Host, record: Option<&'a HostRecord>) -> WakeProof<'a> {
+    fn of(host: &HostSettings, record: Option<&'a HostRecord>) -> WakeProof<'a> {
         if let Some(proven_fingerprint) = record.and_then(|record| record.proof.as_ref()) {
             if *proven_fingerprint != host.wake_fingerprint() {
                 return WakeProof::SettingsChanged;
@@ -378,7 +382,7 @@ impl<'a> WakeProof<'a> {
 fn check_test_wake(
     doctor: &DoctorContext<'_>,
     name: &HostName,
-    host: &Host,
+    host: &HostSettings,
     record: Option<&HostRecord>,
     findings: &mut DoctorFindings,
 ) {

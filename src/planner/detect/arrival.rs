@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::{HostName, Tier};
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage};
 use super::{BOOT_MARGIN, proofs, watchdog};
@@ -302,7 +302,11 @@ fn may_report_outage(facts: &Facts<'_>, witness: &HostName, off: OffRecord) -> b
 
 /// How long a host that was switched on manually stays on. `None` with `enforce`, or if its
 /// schedule has been paused since it `booted`, for example by `spot down`.
-fn manual_lease(record: &HostRecord, settings: &Host, booted: Timestamp) -> Option<Duration> {
+fn manual_lease(
+    record: &HostRecord,
+    settings: &HostSettings,
+    booted: Timestamp,
+) -> Option<Duration> {
     let paused_since_boot = record.paused_since() >= Some(booted);
     (!settings.enforce && !paused_since_boot).then_some(settings.lease)
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::operation::Operation;
 use spot_model::{HostName, WolState};
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::BOOT_MARGIN;
 use crate::ledger::{Entry, LeaveCause, Presence};
@@ -22,7 +22,7 @@ const MAX_FIRMWARE_TIME: Duration = Duration::from_secs(360);
 const CLUSTER_JOIN_TIME: Duration = Duration::from_secs(240);
 
 /// How soon after the first packet a host starts its kernel, if that packet is what wakes it.
-fn kernel_starts_within(settings: &Host) -> Duration {
+fn kernel_starts_within(settings: &HostSettings) -> Duration {
     MAX_FIRMWARE_TIME.max(settings.boot_within.saturating_sub(CLUSTER_JOIN_TIME))
 }
 

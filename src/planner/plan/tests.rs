@@ -14,8 +14,8 @@ use spot_model::{
 };
 use spot_policy::calendar::Window;
 use spot_policy::{
-    EvidencePolicy, GuestRule, Host, Match, Migrations, OrElse, Otherwise, Policy, QuorumPolicy,
-    Rescue, Rule, WakeHints,
+    EvidencePolicy, GuestRule, HostSettings, Match, Migrations, OrElse, Otherwise, Policy,
+    QuorumPolicy, Rescue, Rule, WakeHints,
 };
 
 use super::{HostState, Plan, PreviousTurn};
@@ -50,14 +50,14 @@ fn policy(rng: &mut Rng) -> Policy {
     let mut hosts = BTreeMap::new();
     for (index, name) in HOSTS.iter().enumerate() {
         let tier = if index == 0 { Tier::Low } else { one_of(rng, &[Tier::Medium, Tier::High]) };
-        let host = Host {
+        let host = HostSettings {
             node: (*name).into(),
             tier,
             macs: if rng.u8(..8) > 0 { vec!["a8:a1:59:00:00:01".parse().unwrap()] } else { vec![] },
             wake: WakeHints { proven: rng.bool(), ..WakeHints::default() },
             lease: Duration::from_secs(3600),
             enforce: rng.bool(),
-            ..Host::default()
+            ..HostSettings::default()
         };
         hosts.insert(HostName::from(*name), host);
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, BackupRun, HostName, Observation, ObservedStorage};
-use spot_policy::{Host, Policy, Serves};
+use spot_policy::{HostSettings, Policy, Serves};
 
 use super::dependencies::Dependencies;
 use crate::ledger::Ledger;
@@ -95,7 +95,7 @@ impl<'a> ForeignBackups<'a> {
 
     /// Whether the policy says what serves `storage`.
     fn has_server(self, storage: &str, dependencies: &Dependencies) -> bool {
-        let serves_storage = |(host, settings): (&HostName, &Host)| {
+        let serves_storage = |(host, settings): (&HostName, &HostSettings)| {
             let is_declared = settings
                 .serves
                 .iter()

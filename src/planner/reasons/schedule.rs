@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::{HostName, Tier};
 use spot_policy::calendar::Opening;
-use spot_policy::{Host, Rule, ScheduledWindow};
+use spot_policy::{HostSettings, Rule, ScheduledWindow};
 
 use super::backup_needs;
 use super::facts::Facts;
@@ -149,7 +149,7 @@ fn backup_servers(
 /// time it needs to wake. A host that is on stays on unless it could sleep for half an hour and for
 /// its `min_off`. The half hour is waived once guests have been stopped for the sleep, because they
 /// are interrupted already.
-pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Duration {
+pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &HostSettings) -> Duration {
     let record = facts.ledger.host(host);
     if !record.member {
         return facts.lead(host);
@@ -168,18 +168,18 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
 pub(crate) fn sleep_before_backups(
     facts: &Facts<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
 ) -> Duration {
     power_cycle_time(facts.ledger.host(host), settings) + backup_needs::time_for_starts(facts, host)
 }
 
 /// A host does not begin to go off for less than this time.
-pub(crate) fn shortest_sleep(record: &HostRecord, settings: &Host) -> Duration {
+pub(crate) fn shortest_sleep(record: &HostRecord, settings: &HostSettings) -> Duration {
     power_cycle_time(record, settings).max(SHORTEST_SLEEP)
 }
 
 /// The time that a shutdown, `min_off` and a boot take.
-fn power_cycle_time(record: &HostRecord, settings: &Host) -> Duration {
+fn power_cycle_time(record: &HostRecord, settings: &HostSettings) -> Duration {
     let stop = record.shutdowns.iter().max().copied().unwrap_or(DEFAULT_SHUTDOWN_SECONDS);
     Duration::from_secs(stop) + boot_time(record) + settings.min_off
 }
@@ -189,7 +189,7 @@ fn power_cycle_time(record: &HostRecord, settings: &Host) -> Duration {
 pub(crate) fn end_of_min_on(
     facts: &Facts<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     is_commanded_off: bool,
 ) -> Option<Timestamp> {
     if is_commanded_off || outage::affecting(facts, host, None).is_some() {

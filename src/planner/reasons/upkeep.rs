@@ -11,7 +11,7 @@ use jiff::{Timestamp, ToSpan};
 use spot_messages::coded;
 use spot_model::HostName;
 use spot_model::upkeep::{Certificate, CertificateIssuer};
-use spot_policy::{Host, stretches, zones};
+use spot_policy::{HostSettings, stretches, zones};
 
 use super::facts::Facts;
 use super::order::Wish;
@@ -114,7 +114,7 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
 fn scrub_window(
     facts: &Facts<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     zone: &TimeZone,
 ) -> Option<UpkeepWindow> {
     let record = facts.ledger.host(host);
@@ -137,7 +137,7 @@ fn scrub_window(
 fn renewal_window(
     facts: &Facts<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     zone: &TimeZone,
 ) -> Option<UpkeepWindow> {
     let chore = Chore::Renewal;
@@ -193,7 +193,7 @@ fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) ->
 
 /// When the present or the next try for a renewal begins. There is one a day.
 fn renewal_begins(
-    settings: &Host,
+    settings: &HostSettings,
     record: &HostRecord,
     due: Timestamp,
     now: Timestamp,
@@ -213,7 +213,7 @@ fn renewal_begins(
 
 /// The first time within a day after the timer `fires` from which no quiet hours cut a renewal
 /// short. If there is none, the timer's own time is tried.
-fn clear_of_quiet_hours(settings: &Host, fires: Timestamp) -> Timestamp {
+fn clear_of_quiet_hours(settings: &HostSettings, fires: Timestamp) -> Timestamp {
     let mut begins = fires;
     let from = fires - settings.boot_within;
     for quiet in stretches::between(&settings.quiet, from, fires + 2 * DAY) {

@@ -1,18 +1,18 @@
 //! What a host draws: its measured averages, else the `watts:` of its policy.
 
-use spot_policy::{Host, Watts};
+use spot_policy::{HostSettings, Watts};
 
 use crate::ledger::HostRecord;
 
 /// What a host draws while it is on: the measured average, else `idle` of its policy.
-pub fn while_on(settings: &Host, record: &HostRecord) -> Option<f64> {
+pub fn while_on(settings: &HostSettings, record: &HostRecord) -> Option<f64> {
     let has_meter = settings.watts.from.is_some();
     let measured = if has_meter { record.energy.watts_on() } else { None };
     measured.or(settings.watts.figures.map(|watts| watts.idle))
 }
 
 /// The best known watts, for estimates. A measured average has the host's usual load in it.
-pub fn known_watts(settings: &Host, record: &HostRecord) -> Option<Watts> {
+pub fn known_watts(settings: &HostSettings, record: &HostRecord) -> Option<Watts> {
     let has_meter = settings.watts.from.is_some();
     let measured_off = if has_meter { record.energy.watts_off() } else { None };
     let measured_on = if has_meter { record.energy.watts_on() } else { None };

@@ -13,7 +13,7 @@ use spot_messages::{about, list, phrase};
 use spot_model::{BackupRun, HostName, Hours, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
-use spot_policy::{Host, Policy, Rule, stretches};
+use spot_policy::{HostSettings, Policy, Rule, stretches};
 
 use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use super::week::{HostHours, Outlook, is_paused};
@@ -84,7 +84,7 @@ impl OnDemandView {
 }
 
 /// What wakes one host outside its windows, or powers it off before their end.
-fn on_demand_sentences(policy: &Policy, name: &HostName, host: &Host) -> Vec<String> {
+fn on_demand_sentences(policy: &Policy, name: &HostName, host: &HostSettings) -> Vec<String> {
     let mut sentences = Vec::new();
     if host.knock {
         sentences.push("a magic packet for it keeps it on".to_owned());

@@ -6,7 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Observation, ObservedHost, Question};
-use spot_policy::{Host, Watts};
+use spot_policy::{HostSettings, Watts};
 
 use crate::ledger::Ledger;
 use crate::plan::{HostState, MAX_METER_READING_AGE};
@@ -36,7 +36,7 @@ pub struct PowerDraw {
 pub fn power_draw(
     host: &HostName,
     state: HostState,
-    settings: &Host,
+    settings: &HostSettings,
     (seen, ledger): (&Observation, &Ledger),
 ) -> Option<PowerDraw> {
     let record = ledger.host(host);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use spot_gate::{MachineUses, QnetdIn};
 use spot_model::{HostName, Observation};
 use spot_planner::ledger::Ledger;
-use spot_policy::{BusyWhen, Host, Policy, Qnetd, Serves};
+use spot_policy::{BusyWhen, HostSettings, Policy, Qnetd, Serves};
 
 pub(super) fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
     let host = policy.host(machine)?;
@@ -28,7 +28,7 @@ pub(super) fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
 /// Hosts whose power-off would stop the QDevice's server, which runs on them or in one of their
 /// guests.
 pub(super) fn qnetd_on(policy: &Policy, seen: &Observation) -> BTreeSet<HostName> {
-    let serves = |host: &Host| host.serves.contains(&Serves::Qnetd);
+    let serves = |host: &HostSettings| host.serves.contains(&Serves::Qnetd);
     let hosts = policy.hosts().iter().filter(|(_, host)| serves(host)).map(|(name, _)| name);
     let guest = match policy.quorum().qnetd {
         Some(Qnetd::Guest(guest)) => seen.guests.get(&guest).map(|guest| &guest.host),

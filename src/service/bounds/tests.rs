@@ -215,9 +215,9 @@ fn arrange(
         TestWake => _ = ledger.test_wakes.insert(host.clone(), at(11)),
         CameUpAt(hour) => record.came_up = Some(at(hour)),
         WokenBySpot => record.woken = true,
-        WakeSeen => record.proof = policy.host(host).map(Host::wake_fingerprint),
+        WakeSeen => record.proof = policy.host(host).map(HostSettings::wake_fingerprint),
         WakeSeenWithAnotherMac => {
-            record.proof = policy.host(&"office".into()).map(Host::wake_fingerprint)
+            record.proof = policy.host(&"office".into()).map(HostSettings::wake_fingerprint)
         }
         WakeFailed => record.unproven_because = Some("it did not wake".into()),
         CannotSend => {

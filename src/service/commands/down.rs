@@ -10,7 +10,7 @@ use spot_planner::reasons::time_off::delayed_window;
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::status::CommandWant;
 use spot_planner::status::week::time_words;
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::instructions::{Term, describe_lease, describe_leases, describe_pause, still_applies};
 use super::progress::host_id;
@@ -29,7 +29,7 @@ impl CommandContext<'_> {
     pub(super) fn down(
         &self,
         name: &HostName,
-        host: &Host,
+        host: &HostSettings,
         until: Option<Timestamp>,
         requester: Requester<'_>,
         leave_others: bool,

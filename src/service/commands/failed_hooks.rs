@@ -4,7 +4,7 @@
 use spot_messages::list;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Entry;
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
 
@@ -12,7 +12,7 @@ impl CommandContext<'_> {
     pub(super) fn up_with_hooks(
         &self,
         name: &HostName,
-        host: &Host,
+        host: &HostSettings,
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         let is_booking = lease_request.from.is_some();

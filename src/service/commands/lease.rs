@@ -8,7 +8,7 @@ use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{CommandTag, Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
 use spot_planner::reasons::{ActivePause, idle, pauses};
-use spot_policy::{Host, LONGEST_LEASE};
+use spot_policy::{HostSettings, LONGEST_LEASE};
 
 use super::instructions::until_phrase;
 use super::progress::up_id;
@@ -112,7 +112,7 @@ impl CommandContext<'_> {
     pub(super) fn up(
         &self,
         name: &HostName,
-        host: &Host,
+        host: &HostSettings,
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         if self.seen.is_member(name) && host.tier == Tier::Low {
@@ -128,7 +128,7 @@ impl CommandContext<'_> {
     pub(super) fn lease(
         &self,
         name: &HostName,
-        host: &Host,
+        host: &HostSettings,
         lease_request: &LeaseRequest<'_>,
         guest: Option<Vmid>,
     ) -> Result<Accepted, CommandReply> {
@@ -194,7 +194,7 @@ impl CommandContext<'_> {
     fn grant_lease(
         &self,
         name: &HostName,
-        host: &Host,
+        host: &HostSettings,
         lease: Lease,
         until: Timestamp,
         confirmed: bool,

@@ -19,7 +19,7 @@ use std::time::Duration;
 use spot_messages::{BlockCode, about};
 use spot_model::upkeep::ScanKind;
 use spot_model::{Answer, HostName, ObservedReplication, Question};
-use spot_policy::{Host, Inhibitor};
+use spot_policy::{HostSettings, Inhibitor};
 
 use self::answers::{Subject, has_pending_hook, judge_answer, read_since_hooks, shows_absence};
 use self::backups::{no_backup, no_backup_soon};
@@ -52,7 +52,7 @@ pub enum DrainPhase {
 pub fn inhibitors(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     phase: DrainPhase,
 ) -> Vec<Blocker> {
     inhibitors_of(Absence::Sleep, ctx, host, settings, phase)
@@ -70,7 +70,7 @@ fn inhibitors_of(
     absence: Absence,
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     phase: DrainPhase,
 ) -> Vec<Blocker> {
     let is_sleep = absence == Absence::Sleep;

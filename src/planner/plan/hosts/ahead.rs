@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
-use spot_policy::{Host, WakeAhead};
+use spot_policy::{HostSettings, WakeAhead};
 
 use super::wake::end_of_min_off;
 use crate::ledger::{Entry, ExpectedWake, HostRecord};
@@ -99,7 +99,7 @@ pub fn lead_times(
 fn lead(
     facts: &Facts<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     incoming_by_host: &BTreeMap<HostName, IncomingGuests>,
 ) -> Duration {
     let record = facts.ledger.host(host);
@@ -135,7 +135,7 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
 }
 
 /// The expected boot time of a host.
-fn boot_time(record: &HostRecord, settings: &Host) -> Duration {
+fn boot_time(record: &HostRecord, settings: &HostSettings) -> Duration {
     record
         .boot_seconds()
         .map(|seconds| Duration::from_secs(seconds) + BOOT_MARGIN)
@@ -166,7 +166,7 @@ pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
 pub(super) fn announced_estimate(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
 ) -> Option<WakeEstimate> {
     let estimate = estimate(ctx, host, settings)?;
     if !settings.can_wake() {
@@ -195,7 +195,11 @@ pub(super) fn announced_estimate(
     (!is_paused && !is_missed).then_some(estimate)
 }
 
-fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
+fn estimate(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+) -> Option<WakeEstimate> {
     let record = ctx.ledger.hosts.get(host)?;
     if let Some(expected) = estimate_of_begun_wake(ctx, host) {
         return Some(WakeEstimate {
@@ -322,7 +326,7 @@ pub fn has_guests_coming(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &Ho
 fn entry_of_beginning_wake(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
 ) -> Option<Entry> {
     let has_sent_packets = ctx.ledger.waking(host).is_some_and(|wake| wake.fingerprint.is_some());
     let reasons = ctx.reasons(host);

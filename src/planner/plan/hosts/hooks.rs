@@ -2,7 +2,7 @@
 
 use spot_messages::BlockCode;
 use spot_model::HostName;
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
@@ -19,7 +19,11 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
 
 /// The block for a failed `before_off` hook. It stays while the hook is tried again, so that the
 /// owner is not warned anew for each try.
-fn failed_before_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<Blocked> {
+fn failed_before_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+) -> Option<Blocked> {
     let record = ctx.ledger.host(host);
     let declined =
         record.declined.as_ref().filter(|declined| declined.code == BlockCode::HookFailed)?;

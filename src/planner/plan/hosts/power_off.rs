@@ -18,7 +18,7 @@ use std::time::Duration;
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, BackupJob, HookPoint, HookRun, HostName, Question, Vmid};
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
@@ -220,7 +220,7 @@ fn next_step(
     ctx: &PlanContext<'_>,
     reservations: &mut Reservations,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, PowerOffStep) {
@@ -431,7 +431,7 @@ fn power_off_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOu
 pub(in crate::plan) fn may_go_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> PlanResult {
     let record = ctx.ledger.host(host);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_model::{Answer, BackupJob, DeviceLink, HostName, ObservationPart, Question};
-use spot_policy::{EvidencePolicy, Host};
+use spot_policy::{EvidencePolicy, HostSettings};
 
 use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness};
@@ -275,7 +275,11 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
 
 /// Whether a host that is up is asked again about its progress: always while it is coming up, once
 /// more when it has answered, and occasionally once it is overdue.
-fn is_readiness_due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Host>) -> bool {
+fn is_readiness_due(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: Option<&HostSettings>,
+) -> bool {
     let record = ctx.ledger.host(host);
     if let (Some(answering), None) = (record.answering, record.ready) {
         return ctx.set_timer(answering + READY_TWICE_APART).has_expired();
@@ -290,7 +294,7 @@ fn is_readiness_due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Ho
 }
 
 /// Whether a host has been up longer than it may take to get ready.
-pub fn is_overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
+pub fn is_overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &HostSettings) -> bool {
     let since = ctx.ledger.host(host).since;
     since.is_some_and(|since| ctx.now >= since + settings.boot_within)
 }

@@ -11,7 +11,7 @@ use spot_messages::{ReasonCode, about, list, phrase};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, HostName, Question};
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use super::questions::is_overdue;
 use super::silent::{self, may_be_running, may_be_under_repair};
@@ -89,7 +89,7 @@ fn is_being_woken(
 fn plan_for_host(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
     let leaving = |with: &str| StageOutput::blocked(blocked!("busy/leaving", host, with));
@@ -112,14 +112,15 @@ fn plan_for_host(
 /// and it would fail at once because its time is up.
 pub fn is_abandoned(ctx: &PlanContext<'_>, operation: &Operation) -> bool {
     let Move::Wake(host) = &operation.purpose else { return false };
-    let had_time_to_boot = |settings: &Host| ctx.now >= operation.since + settings.boot_within;
+    let had_time_to_boot =
+        |settings: &HostSettings| ctx.now >= operation.since + settings.boot_within;
     !ctx.wanted(host) && ctx.policy.host(host).is_none_or(had_time_to_boot)
 }
 
 /// Whether an always-on host that is off is left to its owner to switch on: it has no address, or
 /// it was shut down manually.
 pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let can_wake = ctx.policy.host(host).is_some_and(Host::can_wake);
+    let can_wake = ctx.policy.host(host).is_some_and(HostSettings::can_wake);
     let request = ctx.reasons(host).iter().find(|reason| reason.commanded());
     let wish = request.map_or(Wish::QUORUM, |request| Wish::request(request.since));
     ctx.is_always_on(host) && (!can_wake || pause_against(ctx, host, wish).is_some())
@@ -129,7 +130,7 @@ pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 fn plan_despite_gap(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
     if !may_be_running(ctx, host) {
@@ -153,7 +154,7 @@ fn plan_despite_gap(
 fn await_ready(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
     if ctx.ledger.host(host).ready.is_some() {
@@ -207,7 +208,7 @@ fn first_reason(desired: &DesiredState) -> String {
 fn await_outside_host(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
@@ -226,7 +227,7 @@ fn await_outside_host(
 fn plan_packets(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
     if is_outside(ctx.seen, host) {
@@ -261,7 +262,7 @@ fn plan_packets(
 fn end_as_failed(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
     wake: &Operation,
 ) -> StageOutput {
@@ -301,7 +302,11 @@ fn hidden_by_token<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<&'a str
 }
 
 /// The next step of a wake by packets alone.
-fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
+fn next_by_packets(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+) -> NextWakeAction {
     let send = || {
         NextWakeAction::Send(Request::Wake {
             host: host.clone(),
@@ -330,7 +335,7 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
 fn may_wake(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> PlanResult {
     let record = ctx.ledger.host(host);
@@ -379,7 +384,7 @@ fn may_wake(
 pub(super) fn end_of_min_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
 ) -> Option<Timestamp> {
     let off = ctx.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?;
     Some(off.at + settings.min_off)

@@ -15,7 +15,7 @@ use spot_model::machine::OFF_PROVEN_AFTER;
 use spot_model::operation::WakeAttempt;
 use spot_model::request::{Request, WakeStep};
 use spot_model::{HostName, Observation, PACKET, PowerDeviceKind, Question};
-use spot_policy::{Host, Policy};
+use spot_policy::{HostSettings, Policy};
 
 use super::silent::{is_only_silent, may_be_running};
 use crate::detect::SILENT_FOR;
@@ -101,7 +101,11 @@ fn is_button(ctx: &PlanContext<'_>, way: &str) -> bool {
 }
 
 /// The next step of a wake by the ways that the policy names.
-pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
+pub fn next_action(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+) -> NextWakeAction {
     let wake = ctx.ledger.waking(host);
     let attempts = wake.map(|wake| wake.ways.as_slice()).unwrap_or_default();
     let ways = ways_in_order(ctx, host);
@@ -180,7 +184,7 @@ enum Switch {
     CutPower,
 }
 
-fn request(host: &HostName, settings: &Host, way: &str, switch: Switch) -> Request {
+fn request(host: &HostName, settings: &HostSettings, way: &str, switch: Switch) -> Request {
     let cut = switch == Switch::CutPower;
     let step = WakeStep { way: way.to_owned(), cut, fingerprint: settings.wake_fingerprint() };
     let targets = if step.uses_power_device() { Vec::new() } else { settings.wol_targets() };

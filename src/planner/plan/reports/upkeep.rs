@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_messages::list;
 use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
 use spot_model::{HostName, Question, Tier};
-use spot_policy::Host;
+use spot_policy::HostSettings;
 
 use crate::ledger::upkeep::{Chore, HostHealth, PoolRecord, UpkeepRecord};
 use crate::plan::context::PlanContext;
@@ -55,7 +55,7 @@ pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
     windows
 }
 
-fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
+fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings: &HostSettings) {
     let record = ctx.ledger.host(host);
     let is_settled = record.ready.is_some_and(|ready| ready + READ_AFTER_READY <= ctx.now);
     if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
@@ -84,7 +84,7 @@ fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings:
 /// What needs the owner on one host.
 pub fn warnings(
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Vec<Blocked> {
@@ -101,7 +101,7 @@ pub fn suspension_warning(host: &HostName, health: &HostHealth) -> Option<Blocke
 
 fn scrub_warning(
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Option<Blocked> {
@@ -128,7 +128,7 @@ fn scrub_warning(
 
 fn certificate_warning(
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Option<Blocked> {
@@ -210,7 +210,7 @@ fn key_in_place_of_pins(certificate: &Certificate) -> &'static str {
     }
 }
 
-fn prevention(settings: &Host) -> String {
+fn prevention(settings: &HostSettings) -> String {
     if settings.upkeep {
         "; quiet hours, a time off or a freeze keep spot from waking the host for upkeep".to_owned()
     } else {
@@ -229,7 +229,7 @@ mod tests {
     }
 
     fn warned(record: &UpkeepRecord, upkeep: bool, on_day: i64) -> String {
-        let settings = Host { upkeep, ..Host::default() };
+        let settings = HostSettings { upkeep, ..HostSettings::default() };
         let found = warnings(&"host3".into(), &settings, record, day(on_day));
         found.iter().map(|warning| warning.sentence.clone() + &warning.remedy).collect()
     }

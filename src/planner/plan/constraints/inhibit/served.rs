@@ -3,7 +3,7 @@
 
 use spot_messages::BlockCode;
 use spot_model::{Answer, BackupJob, GuestFacts, HostName, Question, TaskKind, Vmid};
-use spot_policy::{BusyWhen, Host, Serves};
+use spot_policy::{BusyWhen, HostSettings, Serves};
 
 use super::DrainPhase;
 use super::answers::{
@@ -22,7 +22,7 @@ use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 pub(super) fn served_verdicts(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     phase: DrainPhase,
 ) -> Vec<PlanResult> {
     let mut verdicts = Vec::new();

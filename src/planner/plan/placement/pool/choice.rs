@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
-use spot_policy::{Host, Inhibitor};
+use spot_policy::{HostSettings, Inhibitor};
 
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{is_on_for_pool, may_start};
@@ -389,7 +389,7 @@ fn is_kept_on_by_obstacle(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// Whether the stay tag keeps a host on.
-pub fn is_kept_by_tag(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
+pub fn is_kept_by_tag(ctx: &PlanContext<'_>, host: &HostName, settings: &HostSettings) -> bool {
     !settings.uninhibited.contains(&Inhibitor::StayTag) && no_stay_tag(ctx, host).is_err()
 }
 

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, phrase};
 use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
-use spot_policy::{Host, Inhibitor, Policy, WakeAhead};
+use spot_policy::{HostSettings, Inhibitor, Policy, WakeAhead};
 
 use super::stay::{
     LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
@@ -128,7 +128,7 @@ pub enum Trust {
 
 impl HostOutlook {
     /// A host of which only the policy is known.
-    pub fn by_policy(settings: &Host) -> HostOutlook {
+    pub fn by_policy(settings: &HostSettings) -> HostOutlook {
         let lead = match settings.ahead {
             WakeAhead::By(lead) => lead,
             WakeAhead::Auto => Duration::from_mins(1),
@@ -137,7 +137,11 @@ impl HostOutlook {
         HostOutlook { shortest_sleep, lead, ..HostOutlook::default() }
     }
 
-    pub(super) fn new(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> HostOutlook {
+    pub(super) fn new(
+        ctx: &PlanContext<'_>,
+        host: &HostName,
+        settings: &HostSettings,
+    ) -> HostOutlook {
         let record = ctx.ledger.host(host);
         let state = ctx.state(host);
         let is_on = state.serves() || matches!(state, HostState::Waking(_));
@@ -445,7 +449,7 @@ fn has_migrating_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 fn foreseen_end_of_min_on(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    settings: &Host,
+    settings: &HostSettings,
     desired: &DesiredState,
 ) -> Option<Timestamp> {
     let record = ctx.ledger.host(host);
