@@ -259,8 +259,9 @@ impl ProgressTracker {
             }
             Some(_) | None => why.clone(),
         };
-        let waiting =
-            turn.waiting_or_refused(command, &why, block.remedy.clone(), until, block_is_final);
+        let end = blocks::WaitEnd::of_block(block);
+        let remedy = block.remedy.clone();
+        let waiting = turn.waiting_or_refused(command, &why, remedy, until, end, block_is_final);
         Some(CommandView { hold: Some(block.code.clone()), ..waiting })
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, Text, remedy_for_reason, text};
+use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Question};
 use spot_planner::ledger::{AttemptKind, Wants};
 use spot_planner::reasons::Blocked;
@@ -15,6 +15,21 @@ use super::{REREAD_TIMEOUT, TurnSnapshot, holder};
 const STALL_TIMEOUT: Duration = Duration::from_secs(90);
 /// A block with a known end within this time does not count as a refusal; the command waits.
 const MAX_BLOCK_WAIT: Duration = Duration::from_secs(900);
+
+/// Whether a wait lasts until its stated end.
+#[derive(Clone, Copy)]
+pub(super) enum WaitEnd {
+    Fixed,
+    /// The time is a limit or an estimate, as for a guest that may be in use.
+    MayComeEarlier,
+}
+
+impl WaitEnd {
+    pub(super) fn of_block(block: &Blocked) -> WaitEnd {
+        let is_fixed = matches!(block.code, BlockCode::MinOn | BlockCode::PowerOffsAnHour);
+        if is_fixed { WaitEnd::Fixed } else { WaitEnd::MayComeEarlier }
+    }
+}
 
 impl TurnSnapshot<'_> {
     /// Why a host that is on cannot be used, such as an API that does not answer.
@@ -48,7 +63,10 @@ impl TurnSnapshot<'_> {
             None => format!("{host} stays on ({})", reason.sentence),
         };
         let remedy = remedy_for_reason(&reason.code, host);
-        let mut view = self.waiting_or_refused(command, &why, remedy, until, true);
+        let is_requested = reason.code == ReasonCode::LeaseAwake && reason.until == until;
+        let end = if is_requested { WaitEnd::Fixed } else { WaitEnd::MayComeEarlier };
+
+        let mut view = self.waiting_or_refused(command, &why, remedy, until, end, true);
         if until.is_some()
             && let Some(obstacle) = self.plan.reports.vote_outlook.kept_on_by_guests(host)
         {
@@ -172,6 +190,7 @@ impl TurnSnapshot<'_> {
         why: &str,
         remedy: Text,
         until: Option<Timestamp>,
+        end: WaitEnd,
         block_is_final: bool,
     ) -> CommandView {
         let until = self.future_end(until);
@@ -189,7 +208,11 @@ impl TurnSnapshot<'_> {
         let unnamed_end = until.filter(|until| !Text::from(why).names_time(*until));
         let sentence = match unnamed_end {
             Some(until) if command.want == CommandWant::Down => {
-                format!("{} cannot go off before {until:.0}: {why}", command.host)
+                let waits = match end {
+                    WaitEnd::Fixed => "cannot go off before",
+                    WaitEnd::MayComeEarlier => "may have to stay on until",
+                };
+                format!("{} {waits} {until:.0}: {why}", command.host)
             }
             Some(until) => format!("spot waits until {until:.0}: {why}"),
             None => why.to_owned(),

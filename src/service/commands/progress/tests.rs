@@ -252,8 +252,12 @@ fn down_ends_at_once_or_says_when_or_why_not() {
     let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
     let short = short.host(&host3());
     let votes = Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
+    let in_use = spot_messages::coded!(REASONS, "at_work");
+    let in_use =
+        Reason { until: Some(at(360)), ..Reason::new(ReasonSource::Postponed, in_use, at(10)) };
     for (state, reason, blocked, seconds, expected, said) in [
         (HostState::Off, None, None, 1, CommandState::Done, "is off"),
+        (HostState::On, Some(in_use), None, 20, CommandState::UnderWay, "may have to stay on"),
         (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),
         (HostState::On, Some(votes), None, 1, CommandState::Refused, "for the quorum"),
         (HostState::On, Some(lease("bert", 9)), None, 10, CommandState::Cancelled, "bert has"),
