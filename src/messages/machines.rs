@@ -27,7 +27,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_missed",
-        "{host} is off when backup job {job} writes to its storage {storage} ({time})",
+        "no schedule keeps {host} on when backup job {job} writes to its storage {storage} ({time})",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (

@@ -5,6 +5,7 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} will be on for {length}{end}{guests}", ""),
+    ("up/covered", "{host} will be on anyway{end}{guests}; your request ends at {until}", ""),
     ("up/anyway", "to keep {host} on longer than that, give a later time with --until", ""),
     (
         "up/idle",

@@ -177,7 +177,10 @@ fn a_reply_names_the_times_and_the_host_of_the_forecast() {
         ("quiet-hours-delay-the-wake-after-down", &["off until 2026-01-05T14:00:00Z (schedule"]),
         ("a-requested-host-stays-on-for-the-quorum", &["40 min, and stays on until 2026-01-05T17"]),
         ("a-running-backup-leaves-the-power-off-open", &["until 2026-01-05T08:45:00Z or later"]),
-        ("a-restart-does-not-join-two-windows", &["anyway", "T08:30:00Z (schedule", "--until"]),
+        (
+            "a-restart-does-not-join-two-windows",
+            &["on anyway until", "T08:30:00Z (schedule", "--until"],
+        ),
         ("a-booking-names-the-host-that-is-woken", &["books host2 to be on", "this overrides"]),
     ] {
         let replies = Said::of_story(story).replies.take().join("; ");

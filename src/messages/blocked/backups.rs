@@ -80,12 +80,12 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "backup_missed",
-        "{host} is off when backup job {job} runs ({at}), so PVE does not back up {guests}",
+        "no schedule keeps {host} on when backup job {job} runs ({at}). If it is off then, PVE does not back up {guests}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (
         "backup_missed/disks",
-        "{host} serves {served} and is off when backup job {job} runs ({time}). PVE then cannot read the disks of guest {stopped}",
+        "{host} serves {served}, and no schedule keeps it on when backup job {job} runs ({time}). If it is off then, PVE cannot read the disks of guest {stopped}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (

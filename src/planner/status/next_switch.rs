@@ -71,8 +71,10 @@ impl Outlook<'_> {
                 continue;
             }
 
-            host.next_switch = next_switch(&host.state, &hours, now, self.end());
-            host.next_reason = next_reason(host, &hours, now);
+            host.next_switch = next_switch(&host.state, &hours, now, self.end())
+                .filter(|switch| !is_before_end_of_door(host, switch));
+            host.next_reason =
+                next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));
         }
     }
 }
@@ -112,19 +114,41 @@ fn next_switch(
     }
 }
 
-/// What keeps the host on, without a break, after its main reason has ended.
-fn next_reason(host: &HostView, hours: &HostHours, now: Timestamp) -> Option<WeekPeriod> {
+/// Whether `switch` is an earliest power-off at which a door still keeps the host on. The forecast
+/// lets every use end at once, so that time would contradict the one shown for the door.
+fn is_before_end_of_door(host: &HostView, switch: &NextSwitch) -> bool {
+    let NextSwitch::Off { at, certain: false } = switch else { return false };
+    host.reasons.iter().any(|reason| reason.code == ReasonCode::Door && Some(*at) < reason.until)
+}
+
+/// What keeps the host on, without a break, after its main reason has ended. If guests keep it on
+/// for good, they are named instead of time that nobody has asked for.
+fn next_reason(
+    host: &HostView,
+    hours: &HostHours,
+    now: Timestamp,
+    is_kept_on_by_guests: bool,
+) -> Option<WeekPeriod> {
     let main = host.main_reason.as_ref()?;
     let ends = main.until?;
     let (off_at, _) = hours.next_sleep(now);
 
-    hours
+    let mut later = hours
         .periods
         .iter()
         .take_while(|period| !period.open && period.until <= off_at)
         .filter(|period| ends < period.until)
-        .find(|period| period.kind != OnKind::Switching && !main.explains(period))
-        .cloned()
+        .filter(|period| period.kind != OnKind::Switching && !main.explains(period));
+    let next = later.next()?;
+
+    let is_unrequested = host.reasons.iter().any(|reason| {
+        matches!(reason.code, ReasonCode::FoundOn | ReasonCode::GuestByHand)
+            && reason.explains(next)
+    });
+    if is_kept_on_by_guests && is_unrequested {
+        return Some(later.find(|period| period.kind == OnKind::Guests).unwrap_or(next).clone());
+    }
+    Some(next.clone())
 }
 
 #[cfg(test)]

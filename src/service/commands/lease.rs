@@ -254,11 +254,16 @@ impl CommandContext<'_> {
             return accepted;
         }
 
-        let TimeOn { end, hint } = self
+        let TimeOn { end, is_on_anyway, hint } = self
             .forecast
             .and_then(|forecast| forecast.time_on(name, until))
             .unwrap_or_else(|| TimeOn::until(until, false));
-        let mut accepted = Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
+        let mut accepted = Accepted::saying(if is_on_anyway {
+            text!(REPLIES, "up/covered", host = name, end, guests, until)
+        } else {
+            text!(REPLIES, "up", host = name, length, end, guests)
+        });
+
         // A request for a guest has its use also on a host that is on anyway.
         if lease.guest.is_none() {
             accepted.afterwards.extend(hint);

@@ -18,8 +18,11 @@ pub(crate) struct CommandForecast<'a> {
 
 /// How long a host is on after a request.
 pub(super) struct TimeOn {
-    /// The words that follow the length of the request: `, until 18:00`.
+    /// The words that follow the length of the request: `, until 18:00`. If the host is on anyway,
+    /// they replace that length.
     pub end: String,
+    /// The host would be on for at least as long without the request.
+    pub is_on_anyway: bool,
     /// How to get more time, if the request adds none.
     pub hint: Option<Text>,
 }
@@ -43,7 +46,8 @@ pub(super) struct Wake {
 
 impl TimeOn {
     pub(super) fn until(end: Timestamp, is_certain: bool) -> TimeOn {
-        TimeOn { end: format!(", until {}", time_words(end, is_certain)), hint: None }
+        let end = format!(", until {}", time_words(end, is_certain));
+        TimeOn { end, is_on_anyway: false, hint: None }
     }
 }
 
@@ -67,15 +71,20 @@ impl<'a> CommandForecast<'a> {
         }
 
         let why = hours.main_cause(until, off.earliest)?;
-        let anyway = if is_on_anyway { " anyway" } else { "" };
         if self.outlook.end() <= off.earliest {
-            let end = format!("{anyway}, and stays on after that ({why})");
-            return Some(TimeOn { end, hint: None });
+            let end = if is_on_anyway {
+                format!(" for the next {DAYS} days ({why})")
+            } else {
+                format!(", and stays on after that ({why})")
+            };
+            return Some(TimeOn { end, is_on_anyway, hint: None });
         }
 
         let time = time_words(off.earliest, off.is_certain());
+        let stays = if is_on_anyway { "" } else { ", and stays on" };
         Some(TimeOn {
-            end: format!("{anyway}, and stays on until {time} ({why})"),
+            end: format!("{stays} until {time} ({why})"),
+            is_on_anyway,
             hint: is_on_anyway.then(|| text!(REPLIES, "up/anyway", host)),
         })
     }

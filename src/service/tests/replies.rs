@@ -28,7 +28,7 @@ async fn an_old_link_names_the_end_of_a_longer_lease_or_window() {
         home.ask(up("host3")).await;
 
         let reply = home.ask_by("link", Command::UseLink { digest: "abc".into() }, true).await;
-        let expected = format!("and stays on until 2026-11-23T{end}:00Z");
+        let expected = format!(" until 2026-11-23T{end}:00Z");
         let reply = reply_text(reply.0);
         assert!(
             reply.starts_with(&format!("taken: {host}")) && reply.contains(&expected),

@@ -12,6 +12,7 @@ fn keeping_a_host_on_for_longer() {
     confirmation(&mut scene, "/ask/up/host2?hours=8");
     confirmation(&mut scene, "/ask/up/host3?hours=2&until=2026-01-05T22:15");
     confirmation(&mut scene, "/ask/up/host3?until=2026-01-05T08:00");
+    confirmation(&mut scene, "/ask/up/host2?until=2026-01-05T19:27");
     scene.matches("keep-on");
 }
 
@@ -109,7 +110,39 @@ fn a_new_vm_that_needs_a_rule() {
     scene.spot("why host2");
     scene.spot("plan");
     confirmation(&mut scene, "/ask/down/host2");
+    confirmation(&mut scene, "/ask/up/host2?hours=4");
     scene.matches("new-vm-rule");
+}
+
+#[test]
+fn a_host_that_starts_for_a_door() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
+settings: { doors: { desktop: { guest: 301, idle: 1h } } }
+events: [{ at: Mon 18:00, door: desktop }]",
+    );
+    scene.at("Mon 18:01", "the door keeps host3 on for longer than its `min_on`");
+    scene.spot("status");
+    scene.matches("door-start");
+}
+
+#[test]
+fn a_backup_that_only_a_guest_keeps_its_host_on_for() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - at: Mon 16:35
+    policy:
+      policies: [{ name: evenings, hosts: [host2], run: [{ from: '17:00', to: '23:00' }] }]
+      guests: [{ match: { vmid: [201, 202, 301] }, otherwise: shutdown }]
+  - at: Mon 20:00
+    create_guest:
+      { vmid: 210, kind: vm, name: lab, host: host2, state: stopped, disks: [{ storage: local-lvm }] }
+  - { at: Mon 20:05, start_guest: 210 }",
+    );
+    scene.at("Mon 20:30", "lab keeps host2 on, and no schedule covers the backup");
+    scene.spot("why host2");
+    scene.matches("new-vm-backup");
 }
 
 #[test]

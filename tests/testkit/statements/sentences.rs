@@ -31,6 +31,7 @@ pub(super) fn read(sentence: &str, hosts: &[&HostName]) -> Vec<StatedTime> {
     let mut phrases = vec![
         ("turn off at ", Switch::Off),
         ("will be powered off at ", Switch::Off),
+        ("will be on anyway until ", Switch::Off),
         ("stay off until ", Switch::On),
         ("stays off until ", Switch::On),
     ];

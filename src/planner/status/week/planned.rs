@@ -186,6 +186,13 @@ impl<'p> Outlook<'p> {
         Some(host)
     }
 
+    /// Whether the guests of `host` will not let it go off.
+    pub(in crate::status) fn is_kept_on_by_guests(&self, host: &HostName) -> bool {
+        self.hosts
+            .get(host)
+            .is_some_and(|outlook| matches!(outlook.obstacle, Some((OnKind::Guests, _))))
+    }
+
     /// The time up to which it reaches.
     pub fn end(&self) -> Timestamp {
         self.times.end
