@@ -17,6 +17,7 @@ pub(crate) mod desired;
 pub mod door;
 pub mod door_address;
 pub mod door_stop;
+pub(crate) mod early_end;
 pub(crate) mod facts;
 pub mod foreign_backups;
 pub mod identity;

@@ -11,7 +11,7 @@ use spot_policy::STAYS_AFTER_GUEST;
 
 use super::facts::{Facts, Guest};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::{door, idle, outage, timed};
+use super::{door, outage};
 use crate::ledger::{Lease, LeaseOrigin, StopCause};
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
@@ -81,7 +81,7 @@ pub(crate) fn ended_by_manual_shutdown(facts: &Facts<'_>, host: &HostName, lease
     facts.shut_down_manually(host).is_some_and(|shut| lease.since <= shut)
 }
 
-fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
+pub(super) fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     let by = &lease.by;
     let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     let sentence = match (lease.origin, lease.guest) {
@@ -116,21 +116,6 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     // A lease outlasts its end while the clock is in doubt, and nobody knows for how long.
     let until = end(facts, lease).filter(|end| facts.now < *end);
     Reason { until, guests, ..Reason::new(source, sentence, lease.since) }
-}
-
-/// The earliest time at which `spot` itself may cut short the lease behind `given`: because `host`
-/// is idle, or because the schedule of a manually started guest stops that guest.
-pub(crate) fn early_end(facts: &Facts<'_>, host: &HostName, given: &Reason) -> Option<Timestamp> {
-    let lease = active(facts, host).find(|lease| reason(facts, lease) == *given)?;
-    let guest_stops = match lease.guest {
-        Some(vmid) if lease.origin == LeaseOrigin::Start => {
-            facts.guest(vmid).and_then(timed::scheduled_stop)
-        }
-        Some(_) | None => None,
-    };
-
-    let end = idle::earliest_end(facts, host, lease).into_iter().chain(guest_stops).min()?;
-    Some(end.max(facts.now))
 }
 
 /// How long the host of `guest` stays on for it after it was shut down.

@@ -29,8 +29,8 @@ use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_b
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
-    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, lease, outage, pause_against,
-    requests, wake_card,
+    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, early_end, outage,
+    pause_against, requests, wake_card,
 };
 
 /// Anything whose end is not known is assumed to last for this long at most.
@@ -368,7 +368,7 @@ impl ForeseenStay {
 
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
-            let early_end = lease::early_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
+            let early_end = early_end::of_lease(ctx, host, reason).unwrap_or(Timestamp::MAX);
             let delay = unknown_upkeep(ctx, host);
             ForeseenStay {
                 earliest_end: stay.earliest_end.min(early_end),
