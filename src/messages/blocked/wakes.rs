@@ -25,7 +25,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "not_silent_yet/found_off",
-        "{host} was already off when spot started; the test wakes it once spot has seen it off for a minute",
+        "{host} was already off; the test wakes it once spot has seen it off for a minute",
         "",
     ),
     (
