@@ -227,7 +227,10 @@ impl Operation {
     /// Why nothing was sent, if this is a wake by packets alone of which none has left.
     pub fn why_nothing_sent(&self) -> Option<&str> {
         let is_by_packets = self.ways.iter().all(|attempt| attempt.way == crate::PACKET);
-        self.send_error.as_deref().filter(|_| is_by_packets && self.fingerprint.is_none())
+        // The fingerprint is set by the first round that is sent.
+        let has_sent = self.fingerprint.is_some();
+
+        if is_by_packets && !has_sent { self.send_error.as_deref() } else { None }
     }
 
     /// The operation after `event`.

@@ -284,9 +284,10 @@ fn end_as_failed(
     // Wakes that sent nothing are not counted together with those that did.
     let unsent = wake.why_nothing_sent();
     let unsent_before = ctx.ledger.host(host).ended_wakes.why_nothing_sent();
-    let before =
-        last_failure(ctx, host, desired).filter(|_| unsent.is_some() == unsent_before.is_some());
+    let failed_in_same_way = unsent.is_some() == unsent_before.is_some();
+    let before = if failed_in_same_way { last_failure(ctx, host, desired) } else { None };
     let failure = Failure::again(before, ctx.now, None);
+
     let entries = wake_failed(ctx, host, &because, failure.times);
     let mut output = StageOutput::ending(wake.id, OperationStage::Failed, because);
     output.entries.extend(entries);
