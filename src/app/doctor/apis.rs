@@ -62,7 +62,8 @@ async fn check_endpoint(
         Some(Ok(Answer::Membership(Membership { quorate: Err(why), .. }))) => {
             return results.warning(
                 format!(
-                    "{host} responds at {url}, but power-offs wait for its current quorum: {why}"
+                    "{host} responds at {url}, but spot cannot read whether it has quorum, so \
+                     power-offs have to wait: {why}"
                 ),
                 format!("on {host}, check `pvesh get /cluster/ha/status/manager_status`"),
             );
