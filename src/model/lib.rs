@@ -634,7 +634,8 @@ impl Observation {
         self.tasks
             .iter()
             .filter(|task| task.guest == Some(guest) && task.kind == TaskKind::Start)
-            .filter(|task| Some(task.started) > since && task.succeeded() != Some(false))
+            .filter(|task| since.is_none_or(|since| task.started > since))
+            .filter(|task| task.succeeded() != Some(false))
             .max_by_key(|task| task.started)
     }
 
@@ -708,7 +709,7 @@ impl Observation {
         let StampedAnswer { asked, answer } =
             self.answers.get(&Question::Readiness(host.clone()))?;
         let Ok(Answer::Readiness(readiness)) = answer else { return None };
-        (Some(asked.civil) >= since).then_some((asked.civil, readiness))
+        since.is_none_or(|since| asked.civil >= since).then_some((asked.civil, readiness))
     }
 
     /// Guests on `host`, running or not, as `/cluster/resources` places them.

@@ -382,7 +382,7 @@ impl Ledger {
         let last = record.last.as_ref()?;
         let host = self.host(&last.host);
         let counts_from = host.came_up.max(host.booted).max(moved);
-        (Some(last.at) >= counts_from).then_some(last)
+        counts_from.is_none_or(|from| last.at >= from).then_some(last)
     }
 
     /// Every request in flight, including those of ended operations.

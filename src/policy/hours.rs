@@ -61,7 +61,8 @@ impl Rule {
     pub fn chosen(&self, window: Opening) -> Option<&Hours> {
         let needs = self.needs(window)?;
         self.hours.iter().find(|hours| {
-            let fits = hours.from + needs == hours.until && Some(hours.until) <= window.closes;
+            let fits = hours.from + needs == hours.until
+                && window.closes.is_some_and(|closes| hours.until <= closes);
             hours.window == window.opens && fits
         })
     }

@@ -134,7 +134,9 @@ impl HostFacts<'_> {
         self.seen.machines.get(self.name).is_some_and(|machine| !machine.lists_tasks)
             && self.rules.busy_while.is_empty()
             && !self.record.woken
-            && self.down_command().is_none_or(|down| Some(down.since) < self.record.came_up)
+            && self
+                .down_command()
+                .is_none_or(|down| self.record.came_up.is_some_and(|came_up| down.since < came_up))
     }
 
     fn is_on_battery(&self) -> bool {

@@ -95,7 +95,7 @@ impl<S: Backend> Service<S> {
             mode: mode_word(self.settings.mode),
             holder: authority.holder().to_owned(),
             term: authority.term(),
-            alive: alive.filter(|alive| Some(*alive) > ledger.noted_at),
+            alive: alive.filter(|alive| ledger.noted_at.is_none_or(|noted_at| *alive > noted_at)),
         }];
         entries.extend(self.own_outage());
         self.store.record(self.backend.now(), &entries)?;

@@ -230,7 +230,7 @@ impl ProblemList {
         // A problem that was overdue and not raised had been explained by a warning. The first
         // turns may not find that warning yet, so it counts as explained now.
         for tracked in list.tracked.values_mut() {
-            if tracked.problem.raised.is_none() && Some(tracked.due) < alive {
+            if tracked.problem.raised.is_none() && alive.is_some_and(|alive| tracked.due < alive) {
                 tracked.explained = Some(now);
             }
         }

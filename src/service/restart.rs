@@ -110,7 +110,10 @@ impl<S: Backend> Service<S> {
             return None;
         }
         let power_back = self.store.ledger().power_back;
-        let alive = self.restart.previous_alive.filter(|alive| power_back <= Some(*alive))?;
+        let alive = self
+            .restart
+            .previous_alive
+            .filter(|alive| power_back.is_none_or(|back| back <= *alive))?;
         spot_planner::detect::own_outage(self.restart.was_killed, alive, booted)
     }
 
@@ -214,7 +217,7 @@ impl Absence<'_> {
             .or_else(|| self.policy.next_opening(host, self.alive, &[]));
         let Some(closes) = window.and_then(|(_, window)| window.closes) else { return false };
 
-        self.ledger.policy_in_force_since() <= Some(self.alive)
+        self.ledger.policy_in_force_since().is_none_or(|since| since <= self.alive)
             && closes <= self.now
             && self
                 .ledger

@@ -182,7 +182,8 @@ impl Guest {
 
     /// The state that its host believes it to be in.
     pub(crate) fn shown_state(&self, now: Timestamp) -> GuestRunState {
-        if Some(now) < self.seems_to_run_until { GuestRunState::Running } else { self.run }
+        let seems_to_run = self.seems_to_run_until.is_some_and(|until| now < until);
+        if seems_to_run { GuestRunState::Running } else { self.run }
     }
 
     /// What its host broadcasts about it at `now`.

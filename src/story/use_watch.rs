@@ -135,7 +135,7 @@ fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestam
         .leases
         .iter()
         .filter(|lease| lease.origin == LeaseOrigin::Requested)
-        .any(|lease| lease.guest.is_none() && lease.until > Some(now));
+        .any(|lease| lease.guest.is_none() && lease.until.is_some_and(|until| until > now));
     let is_open = policy.scheduled(host, now, &[]).next().is_some()
         && !record.off_bookings.iter().any(|off| off.covers(now));
     (is_leased || is_open) && !record.is_paused() && !is_kept_off(policy, ledger, host)

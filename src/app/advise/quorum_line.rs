@@ -76,7 +76,7 @@ fn name(change: &Change, remedies: &VoteRemedies) -> String {
         .conf
         .nodes
         .iter()
-        .filter(|(id, node)| remedies.conf.votes_of(**id) < Some(node.votes))
+        .filter(|(id, node)| remedies.conf.votes_of(**id).is_none_or(|votes| votes < node.votes))
         .map(|(_, node)| &node.name);
     match list(raised) {
         hosts if hosts.is_empty() => "Other votes".to_owned(),

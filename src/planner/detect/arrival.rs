@@ -137,8 +137,9 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
         .filter(|(other, _)| !facts.seen.is_machine(other) && *other != host);
     let another_ran_on = others.clone().any(|(other, observed)| {
         let record = facts.ledger.host(other);
-        let up_since = observed.up_since(facts.now).max(record.booted);
-        record.member && record.booted.is_some() && up_since < Some(off.at)
+        let booted_earlier = record.booted.is_some_and(|booted| booted < off.at);
+        let uptime_agrees = observed.up_since(facts.now).is_none_or(|since| since < off.at);
+        record.member && booted_earlier && uptime_agrees
     });
     let another_failed_too = others.any(|(other, _)| {
         facts.ledger.host(other).off.is_some_and(|other_off| {
@@ -307,7 +308,7 @@ fn manual_lease(
     settings: &HostSettings,
     booted: Timestamp,
 ) -> Option<Duration> {
-    let paused_since_boot = record.paused_since() >= Some(booted);
+    let paused_since_boot = record.paused_since().is_some_and(|since| since >= booted);
     (!settings.enforce && !paused_since_boot).then_some(settings.lease)
 }
 

@@ -20,7 +20,9 @@ impl ChangeDetector<'_> {
             let Some(ready) = record.ready else { continue };
 
             let startups = self.seen.tasks.iter().filter(|task| {
-                task.host == *host && task.is_host_boot() && record.booted <= Some(task.started)
+                task.host == *host
+                    && task.is_host_boot()
+                    && record.booted.is_none_or(|booted| booted <= task.started)
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
 

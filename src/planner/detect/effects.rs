@@ -317,7 +317,8 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
         .leases
         .iter()
         .filter(|lease| has_same_holder(lease, &new))
-        .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
+        .filter(|lease| shut_at.is_none_or(|shut_at| lease.since > shut_at))
+        .filter(|lease| end_of(lease) > end_of(&new))
         .max_by_key(|lease| end_of(lease));
 
     // An expired booking of this holder may still be listed: its end is journaled only when all
@@ -421,7 +422,8 @@ fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &Hos
     }
 
     requests.any(|lease| {
-        let was_stopped = Some(lease.since) >= record.last_event_at() || record.started_on_request;
+        let was_stopped =
+            record.last_event_at().is_none_or(|at| at <= lease.since) || record.started_on_request;
         let has_woken_host = host_record.woken && host_record.since >= Some(lease.since);
         was_stopped && (is_started_by_spot || has_woken_host)
     })

@@ -12,7 +12,8 @@ pub fn needs_live_quorum(ledger: &Ledger) -> bool {
 
     // The first poll records the members and the file at the same time, which is no edit.
     let members_changed = votes.keys().filter_map(|host| ledger.host(host).since).max();
-    let was_edited = ledger.config_changed.is_some_and(|at| Some(at) > members_changed);
+    let was_edited =
+        ledger.config_changed.is_some_and(|at| members_changed.is_none_or(|changed| at > changed));
 
     let present: u32 =
         votes.iter().filter(|(host, _)| ledger.host(host).member).map(|(_, votes)| votes).sum();

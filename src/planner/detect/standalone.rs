@@ -58,7 +58,7 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     // Nobody can change the jobs while the host is off.
     let mut jobs = ledger.backups.jobs.clone();
     for job in &mut jobs {
-        if job.next_run < Some(seen.at.civil) {
+        if job.next_run.is_none_or(|next_run| next_run < seen.at.civil) {
             job.next_run = job.run_after(seen.at.civil, zone).or(job.next_run);
         }
     }

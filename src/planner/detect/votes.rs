@@ -34,7 +34,7 @@ impl ChangeDetector<'_> {
 
         // An answer from before the change does not describe the new file, and the votes of a file
         // that is not in effect yet do not count.
-        let is_current = Some(stamped.asked.civil) >= self.ledger.config_changed
+        let is_current = self.ledger.config_changed.is_none_or(|at| stamped.asked.civil >= at)
             && file.config_version == version;
         let known = self.ledger.votes.as_ref().map(|(version, votes)| (*version, votes));
         if is_current && known != Some((version, &file.hosts)) {
@@ -50,7 +50,8 @@ impl ChangeDetector<'_> {
 
         // What it said before it last joined may date from its shutdown.
         let record = self.ledger.host(witness);
-        let is_current = |asked: Moment| record.member && Some(asked.civil) >= record.since;
+        let is_current =
+            |asked: Moment| record.member && record.since.is_none_or(|since| asked.civil >= since);
         let is_known = self.ledger.device.is_some_and(|device| device.version == version);
         let evidence = if is_known {
             evidence_of(self.seen, witness).filter(|(asked, _)| is_current(*asked))
@@ -75,7 +76,7 @@ impl ChangeDetector<'_> {
             }
         } else if let Some((asked, evidence)) = evidence
             // A server that is back need not vote again, so only a later report can show that.
-            && (!is_known || Some(asked.civil) >= self.ledger.device_failed)
+            && (!is_known || self.ledger.device_failed.is_none_or(|failed| asked.civil >= failed))
             && evidence.conf.config_version == Some(version)
         {
             let (votes, cast) = device_votes(evidence);

@@ -99,7 +99,8 @@ fn hosts_on_at(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> BTreeSet<Ho
         .iter()
         .filter(|(name, record)| {
             *name == host
-                || (record.came_up <= Some(at) && record.off.is_none_or(|off| at < off.at))
+                || (record.came_up.is_none_or(|came_up| came_up <= at)
+                    && record.off.is_none_or(|off| at < off.at))
         })
         .map(|(name, _)| name.clone())
         .collect()

@@ -80,7 +80,7 @@ impl Ledger {
                 stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
             })
             .map(|(stop, _)| stop.at)
-            .filter(|at| Some(*at) > since)
+            .filter(|at| since.is_none_or(|since| *at > since))
             .max()
     }
 

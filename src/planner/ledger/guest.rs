@@ -264,9 +264,9 @@ impl GuestRecord {
     /// Its harmful moves since it last ran, with their targets.
     pub fn harms_since_it_ran(&self) -> impl Iterator<Item = (&HostName, &Harm)> {
         let stopped_at = self.last_event_at();
-        self.harms
-            .iter()
-            .filter(move |(_, harm)| self.runs().is_none() && Some(harm.at) >= stopped_at)
+        self.harms.iter().filter(move |(_, harm)| {
+            self.runs().is_none() && stopped_at.is_none_or(|at| harm.at >= at)
+        })
     }
 
     /// The record of the guest's harmful move to `host`, if the guest has not run since.

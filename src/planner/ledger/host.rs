@@ -313,7 +313,7 @@ impl HostRecord {
     /// Whether the host has stayed on ever since this `spot down`. Only then can anybody undo the
     /// command, and only then does an undo bring back the leases that it ended.
     pub fn has_stayed_on_since(&self, down: &Pause) -> bool {
-        self.member && self.since <= Some(down.since)
+        self.member && self.since.is_none_or(|joined| joined <= down.since)
     }
 
     /// How often `spot` has powered it off since then.
@@ -341,7 +341,7 @@ impl HostRecord {
         self.member
             && self.woken
             && booted <= sent + WAKE_EXPLAINS_BOOT_FOR
-            && self.proven_at < Some(booted)
+            && self.proven_at.is_none_or(|proven_at| proven_at < booted)
     }
 
     /// The boot time to plan with: the longest of the recent boots.

@@ -390,8 +390,8 @@ fn guest_record_from_journal(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) 
 
     // Since its own start, the service has seen for itself whether there was a spike.
     if let Some(&spike) = ledger.uses.spikes.get(&guest.vmid)
-        && Some(spike) < ledger.started
-        && Some(spike) > record.last_use
+        && ledger.started.is_some_and(|started| spike < started)
+        && record.last_use.is_none_or(|last_use| spike > last_use)
     {
         record.stretch = Some(LoadStretch { since: spike, until: Some(spike), is_use: false });
     }

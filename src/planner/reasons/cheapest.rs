@@ -102,8 +102,9 @@ fn passed_while_service_was_down(facts: &Facts<'_>, rule: &Rule, host: &HostName
     };
 
     let has_just_started = facts.now < started + MISSED_HOURS_RETENTION;
-    let host_was_already_off = facts.ledger.host(host).since <= Some(stopped);
-    let policy_was_in_force = facts.ledger.policy_in_force_since() <= Some(stopped);
+    let host_was_already_off = facts.ledger.host(host).since.is_none_or(|since| since <= stopped);
+    let policy_was_in_force =
+        facts.ledger.policy_in_force_since().is_none_or(|since| since <= stopped);
     if !(has_just_started && host_was_already_off && policy_was_in_force) {
         return false;
     }

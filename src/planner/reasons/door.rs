@@ -92,7 +92,7 @@ fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestam
     let is_stale = off.zip(facts.ledger.started).is_some_and(|(off, started)| {
         off.is_unwanted()
             && off.at + door.idle < started
-            && door.asked < Some(started + DOOR_TAKEOVER_TIME)
+            && door.asked.is_none_or(|asked| asked < started + DOOR_TAKEOVER_TIME)
     });
     if is_stale { None } else { door.in_use_until() }
 }

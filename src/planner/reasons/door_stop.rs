@@ -49,7 +49,8 @@ impl DoorStop {
             .is_some_and(|vmid| facts.ledger.guest(vmid).manual_stop_since(at).is_some());
         let lost = record
             .off
-            .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
+            .filter(|off| off.by == LeaveCause::Vanished)
+            .filter(|off| facts.ledger.power_back.is_none_or(|back| back < off.at));
         let commanded_at = record.down_since().max(record.drained().map(|drain| drain.since));
         let paused_by_signal_at = facts.pausing_signal(host).map(|(_, _, record)| record.since);
         let use_ends = cut_off_until(facts, door, at);

@@ -91,7 +91,7 @@ fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     }
 
     let counts_from = idleness_counts_from(facts, host, ready);
-    if facts.now < counts_from + idle.lasts || Some(facts.now) < host_use.over_at {
+    if facts.now < counts_from + idle.lasts || host_use.over_at.is_some_and(|at| facts.now < at) {
         return Vec::new();
     }
 

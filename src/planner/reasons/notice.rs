@@ -47,7 +47,8 @@ pub(super) fn announce_end(
     if facts.now < since + NOTICE_BEFORE_SLEEP {
         // A vote that was handed over before the host's last boot is not why it was on.
         let came_up = facts.ledger.host(host).came_up;
-        let passed = facts.ledger.voters.passed.get(host).filter(|at| came_up <= Some(**at));
+        let is_in_this_boot = |at: &&Timestamp| came_up.is_none_or(|came_up| came_up <= **at);
+        let passed = facts.ledger.voters.passed.get(host).filter(is_in_this_boot);
         let had_vote =
             announced.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
         // Being replaced as a voter is as ordinary as the end of a window, so it gets a reason that
@@ -120,7 +121,9 @@ pub(super) fn end_of_stand_in(
     }
 
     let came_up = facts.ledger.host(host).came_up;
-    let ended = before.and_then(|announced| announced.at).filter(|at| came_up <= Some(*at));
+    let ended = before
+        .and_then(|announced| announced.at)
+        .filter(|at| came_up.is_none_or(|came_up| came_up <= *at));
     ends_at(ended.filter(|at| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now)))
 }
 

@@ -130,8 +130,9 @@ fn battery_times<'a>(
     seen.signals.iter().filter(is_ups).flat_map(move |(_, signal)| {
         let last_read = signal.last.as_ref().map(|(_, at)| *at);
         // A UPS that cannot be read has left the battery when the power was seen to return.
-        let ended_unread =
-            ledger.power_back.filter(|back| signal.fault.is_some() && last_read < Some(*back));
+        let ended_unread = ledger
+            .power_back
+            .filter(|back| signal.fault.is_some() && last_read.is_none_or(|read| read < *back));
         signal
             .battery_times
             .iter()
@@ -209,7 +210,7 @@ pub(super) fn is_outdated(ledger: &Ledger, seen: &Observation, condition: &Condi
         ledger.conditions.counting(condition).map(|record| (&record.reading, record.since));
     let last = signal.last.as_ref().map(|(reading, at)| (reading, *at)).or(journaled);
     last.is_some_and(|(reading, at)| {
-        is_from_ups(seen, condition, reading) && Some(at) < ledger.power_back
+        is_from_ups(seen, condition, reading) && ledger.power_back.is_some_and(|back| at < back)
     })
 }
 

@@ -55,11 +55,9 @@ fn present_sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
 /// waits, the limit is a day, because a move that waits has no limit of its own.
 fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {
     let uses = &facts.ledger.uses;
-    let lease_end = uses
-        .lease_ends
-        .get(&guest.vmid)
-        .copied()
-        .filter(|end| guest.has_schedule() && Some(*end) >= guest.record.last_event_at());
+    let lease_end = uses.lease_ends.get(&guest.vmid).copied().filter(|end| {
+        guest.has_schedule() && guest.record.last_event_at().is_none_or(|at| at <= *end)
+    });
     let after_lease = lease_end.map(|due| Postponement { due, is_saving: false });
     let sleep = after_lease.or(uses.postponed.get(&guest.host).copied());
     let end =

@@ -40,7 +40,7 @@ fn why_kept_down_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String
 
     let (stopped, _) = guest.record.stopped()?;
     let host = facts.ledger.host(&guest.host);
-    let has_stayed_on = host.member && host.since <= Some(stopped.at);
+    let has_stayed_on = host.member && host.since.is_none_or(|joined| joined <= stopped.at);
     if !has_stayed_on || !guest.may_sleep_with_host() {
         return None;
     }
@@ -79,7 +79,7 @@ fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     match beginnings.max() {
         Some(newest) => newest <= stop.since,
         // Without any of those, the guest waits for the next boot of its host.
-        None => record.member && record.came_up <= Some(stop.since),
+        None => record.member && record.came_up.is_none_or(|came_up| came_up <= stop.since),
     }
 }
 

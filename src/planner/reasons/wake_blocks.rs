@@ -23,7 +23,9 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanR
     }
 
     // The UPS client shut the host down on low battery. Only a request made after that may wake it.
-    if outage::shut_down(facts, host).is_some_and(|at| asked_at <= Some(at)) {
+    if let Some(shut_down) = outage::shut_down(facts, host)
+        && asked_at.is_none_or(|asked_at| asked_at <= shut_down)
+    {
         return blocked!("off_on_battery", host).temporary();
     }
 

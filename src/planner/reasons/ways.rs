@@ -41,7 +41,8 @@ pub(crate) fn test_tries_another_way(facts: &Facts<'_>, host: &HostName) -> bool
     // the boot.
     let came_up = record.came_up.map(|at| at - MAX_ANSWER_LAG);
     let last_round = came_up.max(record.power_offs.back().copied());
-    let has_tried_a_way = record.ways.values().any(|tried| Some(tried.at) >= last_round);
+    let has_tried_a_way =
+        record.ways.values().any(|tried| last_round.is_none_or(|round| tried.at >= round));
 
     let ways = usable(facts, host);
     has_tried_a_way

@@ -293,7 +293,9 @@ impl Agenda {
     /// Adds windows that the policy alone does not show: later leases, or those for upkeep.
     pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
         let end = self.end();
-        let within = |window: &&WindowView| window.opens < end && window.closes > Some(self.at);
+        let within = |window: &&WindowView| {
+            window.opens < end && window.closes.is_some_and(|closes| closes > self.at)
+        };
         self.windows.extend(booked.iter().filter(within).cloned());
         self.windows.sort_by_key(|window| window.opens);
         self

@@ -118,7 +118,10 @@ fn next_switch(
 /// lets every use end at once, so that time would contradict the one shown for the door.
 fn is_before_end_of_door(host: &HostView, switch: &NextSwitch) -> bool {
     let NextSwitch::Off { at, certain: false } = switch else { return false };
-    host.reasons.iter().any(|reason| reason.code == ReasonCode::Door && Some(*at) < reason.until)
+    host.reasons
+        .iter()
+        .filter(|reason| reason.code == ReasonCode::Door)
+        .any(|reason| reason.until.is_some_and(|until| *at < until))
 }
 
 /// What keeps the host on, without a break, after its main reason has ended. If guests keep it on

@@ -43,7 +43,7 @@ pub fn power_draw(
     // A reading from before the host went on or off says nothing about now.
     if let Some(meter) = &settings.watts.from
         && let Some(stamped) = seen.answers.get(&Question::Power(meter.clone()))
-        && Some(stamped.asked.civil) >= record.since
+        && record.since.is_none_or(|since| stamped.asked.civil >= since)
         && let Some(power) = seen.power(meter, MAX_METER_READING_AGE)
         && let Some(milliwatts) = power.milliwatts
     {

@@ -106,7 +106,8 @@ impl CommandContext<'_> {
         }
 
         let paused_at = self.ledger.host(host).paused_since();
-        if self.active_leases(host).iter().any(|lease| Some(lease.since) > paused_at) {
+        if self.active_leases(host).iter().any(|lease| paused_at.is_none_or(|at| lease.since > at))
+        {
             return Ok(());
         }
         match self.facts().and_then(|facts| paused(&facts, host)).map(|pause| pause.by) {

@@ -59,7 +59,8 @@ impl CommandContext<'_> {
         let booked = record
             .off_bookings
             .iter()
-            .filter(|off| booking.since < off.until && Some(off.from) < booking.until)
+            .filter(|off| booking.since < off.until)
+            .filter(|off| booking.until.is_some_and(|until| off.from < until))
             .map(|off| BookingView::off(host, off).describe());
 
         downs

@@ -218,7 +218,9 @@ impl CommandContext<'_> {
         let mut sentences = self.zfs_warnings(host);
         let bookings = &self.ledger.host(host).bookings;
         let off_until = until.or(next_window).or(bookings.iter().map(|booked| booked.since).min());
-        for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
+        for booked in
+            bookings.iter().filter(|booked| off_until.is_some_and(|end| booked.since <= end))
+        {
             let booking = format!("the booking by {} from {:.0}", booked.by, booked.since);
             let sentence = if self.ledger.host(host).drained().is_some() {
                 format!("{booking} waits while {host} is drained")

@@ -20,7 +20,7 @@ impl CommandContext<'_> {
         let moved = self
             .moved_leases(host, requester.by)
             .into_iter()
-            .filter(|(_, lease)| Some(lease.number()) >= own_latest)
+            .filter(|(_, lease)| own_latest.is_none_or(|latest| lease.number() >= latest))
             .max_by_key(|(_, lease)| lease.number());
         // One command can lease both a host and a guest that has left it since.
         let latest = self

@@ -140,7 +140,9 @@ impl ChangeDetector<'_> {
 
         // A shutdown from inside leaves no task, so it may have happened only now.
         let started = self.seen.start_of(guest, Some(last.at)).map(|start| start.started);
-        let stop = self.stopping_task(guest, last).filter(|stop| Some(stop.started) >= started);
+        let stop = self
+            .stopping_task(guest, last)
+            .filter(|stop| started.is_none_or(|started| stop.started >= started));
         Some(self.manual_stop_entry(guest, stop.map_or(self.at, |stop| stop.started), why))
     }
 

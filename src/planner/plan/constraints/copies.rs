@@ -114,7 +114,7 @@ fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
 
     let is_read = ctx.seen.answers.get(&Question::Guest(vmid)).is_some_and(|read| {
         let is_recent = ctx.seen.turn_began.since(read.asked) < FAILED_READ_COUNTS_FOR;
-        Some(read.asked.civil) >= changed_at && (read.answer.is_ok() || is_recent)
+        changed_at.is_none_or(|at| read.asked.civil >= at) && (read.answer.is_ok() || is_recent)
     });
     if !is_read {
         ctx.ask_for_configuration(vmid);

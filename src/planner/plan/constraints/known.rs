@@ -17,9 +17,9 @@ const NAMES_CHECKED_EVERY: Duration = Duration::from_secs(2);
 pub fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
     let ready = ctx.ledger.host(host).ready;
     let last_read = ctx.seen.answers.get(&Question::Guest(vmid));
-    let is_read = last_read
-        .is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready)
-        && !may_have_changed_at_stop(ctx, vmid);
+    let is_read = last_read.is_some_and(|read| {
+        read.answer.is_ok() || ready.is_none_or(|ready| read.asked.civil >= ready)
+    }) && !may_have_changed_at_stop(ctx, vmid);
     if !is_read {
         ctx.ask_for_configuration(vmid);
     }

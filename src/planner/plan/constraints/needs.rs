@@ -167,7 +167,8 @@ pub(super) fn was_stopped_manually(facts: &Facts<'_>, needed: Guest<'_>, user: G
     });
     let last_request =
         by_command.chain(for_guest(facts, needed.vmid)).map(|lease| lease.since).max();
-    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !timed::should_run(facts, needed)
+    stopped.is_some_and(|stop| last_request.is_none_or(|at| at < stop.at))
+        && !timed::should_run(facts, needed)
 }
 
 /// Why no guest is started for `user` on the host of `needed`, as a clause about that host: `is

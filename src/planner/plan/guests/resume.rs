@@ -49,7 +49,8 @@ fn is_requested(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     for_guest(ctx, guest.vmid)
         .filter(|lease| outage::suspension(ctx, &guest.host, lease).is_none())
         .filter_map(|lease| last_request(ctx, lease))
-        .any(|at| at + SUSPEND_DETECTION_LAG >= suspended_at && Some(at) > started_at)
+        .filter(|at| started_at.is_none_or(|started_at| *at > started_at))
+        .any(|at| at + SUSPEND_DETECTION_LAG >= suspended_at)
 }
 
 /// When the holder of a lease last asked for its guest. A door asks with each of its requests.

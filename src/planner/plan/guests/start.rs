@@ -119,7 +119,7 @@ fn pending_start_for_itself<'a>(
 fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c HostName> {
     let stopped_at = guest.record.last_event_at();
     let is_open_request = |reason: &Reason| {
-        let still_stands = Some(reason.since) > stopped_at
+        let still_stands = stopped_at.is_none_or(|at| reason.since > at)
             || guest.record.should_run()
             || guest.record.is_off_after_request();
         reason.guests == GuestScope::Only(guest.vmid)
@@ -159,8 +159,10 @@ fn awaits_mains(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let host = ctx.ledger.host(&guest.host);
     // Until it is known how the host came up, `came_up` is that of its previous boot.
-    let stopped_in_this_boot = host.off.is_none()
-        && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
+    let is_in_this_boot =
+        |at| host.off.is_none() && host.came_up.is_none_or(|came_up| at >= came_up);
+    let stopped_in_this_boot =
+        guest.record.last.as_ref().is_some_and(|last| is_in_this_boot(last.at));
 
     match guest.record.stopped().map(|(_, how)| how) {
         Some(StopCause::WithHost) => true,
@@ -189,7 +191,7 @@ fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
         let to_another_host = failed.to.as_ref().is_some_and(|to| *to != guest.host);
         let last_change = guest.record.last_event_at();
-        let stopped_for_it = last_change <= Some(failed.at + REPORTED_WITHIN);
+        let stopped_for_it = last_change.is_none_or(|at| at <= failed.at + REPORTED_WITHIN);
         to_another_host && stopped_for_it && ctx.now < failed.until(AttemptKind::Restart)
     })
 }
@@ -620,7 +622,7 @@ fn startall_state(ctx: &PlanContext<'_>, host: &HostName) -> Startall {
 
     let since = ctx.ledger.host(host).since;
     let last_read = ctx.seen.answers.get(&Question::Readiness(host.clone()));
-    if last_read.is_none_or(|read| Some(read.asked.civil) < since) {
+    if last_read.is_none_or(|read| since.is_some_and(|since| read.asked.civil < since)) {
         return Startall::Unknown;
     }
 

@@ -134,7 +134,7 @@ fn dispensable_guests<'a>(
     let began = ctx.ledger.conditions.counting(outage.condition).map(|record| record.since);
     let may_stop = |guest: Guest<'_>| {
         let was_started_during_outage = guest.record.started_manually
-            && guest.record.runs().is_some_and(|run| Some(run.at) >= began);
+            && guest.record.runs().is_some_and(|run| began.is_none_or(|began| run.at >= began));
         guest.may_sleep_with_host()
             && guest.status.can_shut_down()
             && !was_started_during_outage

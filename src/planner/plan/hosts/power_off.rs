@@ -307,7 +307,8 @@ fn step_while_inhibited(
 fn why_it_goes_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> String {
     let record = ctx.ledger.host(host);
     // A pause from before the host came up is not the cause of this power-off.
-    let has_older_pause = record.paused_since().is_some_and(|since| Some(since) < record.came_up);
+    let has_older_pause =
+        record.paused_since().zip(record.came_up).is_some_and(|(paused, came_up)| paused < came_up);
     // A drain alone switches nothing off, so it is not named as the cause.
     let causes = DesiredState { drained: None, ..desired.clone() }.texts();
     match causes.into_iter().next() {

@@ -323,7 +323,7 @@ fn next_by_packets(
     let deadline = wake.since + settings.boot_within;
     // Sending may have become possible since the last round.
     let gets_last_round = wake.why_nothing_sent().is_some()
-        && wake.last_wake_round < Some(deadline)
+        && wake.last_wake_round.is_none_or(|round| round < deadline)
         && sender::why_unreachable(ctx, host).is_none();
     if ctx.now >= deadline && !gets_last_round && u64::from(wake.wake_rounds) >= fewest_rounds {
         return NextWakeAction::Exhausted;

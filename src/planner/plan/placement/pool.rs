@@ -308,7 +308,9 @@ fn predates_change(
     changed: Option<Timestamp>,
 ) -> bool {
     let Some(changed) = changed else { return false };
-    [changed, changed + LOAD_REPORTED_WITHIN].into_iter().any(|at| at <= ctx.now && made < Some(at))
+    [changed, changed + LOAD_REPORTED_WITHIN]
+        .into_iter()
+        .any(|at| at <= ctx.now && made.is_none_or(|made| made < at))
 }
 
 /// Whether the cluster was seen completely, with the memory of every host that has been on for a

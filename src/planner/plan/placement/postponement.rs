@@ -253,8 +253,9 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> 
 
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch.own_reason_at);
-    let is_paused_by_signal =
-        ctx.pausing_signal(host).is_some_and(|(_, _, pause)| own_end <= Some(pause.since));
+    let is_paused_by_signal = ctx
+        .pausing_signal(host)
+        .is_some_and(|(_, _, pause)| own_end.is_none_or(|end| end <= pause.since));
 
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
     let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;

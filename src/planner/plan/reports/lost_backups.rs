@@ -175,7 +175,7 @@ impl<'a> Run<'a> {
             .guests_on(host)
             .filter(|guest| {
                 self.job.covers(host, guest.vmid, guest.pool.as_deref())
-                    && guest.record.arrived() < Some(self.due)
+                    && guest.record.arrived().is_none_or(|arrived| arrived < self.due)
             })
             .map(|guest| guest.vmid)
             .collect()
@@ -538,7 +538,7 @@ fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
-    !record.member && record.since < Some(at)
+    !record.member && record.since.is_none_or(|since| since < at)
 }
 
 /// Whether the owner has chosen to do without this host.

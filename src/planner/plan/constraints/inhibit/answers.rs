@@ -113,7 +113,9 @@ pub(super) fn read_since_hooks(
     question: &Question,
 ) -> PlanResult {
     let ended = ctx.ledger.host(host).hooks.ended_at;
-    if ctx.seen.answers.get(question).is_none_or(|read| Some(read.asked.civil) >= ended) {
+    let asked = ctx.seen.answers.get(question).map(|read| read.asked.civil);
+    let is_outdated = asked.zip(ended).is_some_and(|(asked, ended)| asked < ended);
+    if !is_outdated {
         return Ok(());
     }
     ctx.ask(question.clone());

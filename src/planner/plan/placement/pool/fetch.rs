@@ -132,7 +132,9 @@ fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp>
 fn was_stay_unscheduled(ctx: &PlanContext<'_>, guest: Guest<'_>, arrived: Timestamp) -> bool {
     let next = ctx.policy.next_opening(&guest.host, arrived, &[]);
     ctx.policy.scheduled(&guest.host, arrived, &[]).next().is_none()
-        && next.is_none_or(|(_, opening)| Some(opening.opens) > guest.record.last_event_at())
+        && next.is_none_or(|(_, opening)| {
+            guest.record.last_event_at().is_none_or(|at| at < opening.opens)
+        })
 }
 
 /// A fetched guest starts where it lies, so it must be able to migrate while it runs.

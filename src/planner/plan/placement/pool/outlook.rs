@@ -293,7 +293,7 @@ impl HostOutlook {
 
     pub fn is_closed_to_demand_at(&self, at: Timestamp, ending: Ending) -> bool {
         self.pauses_against_demand.iter().any(|pause| pause.contains(&at))
-            || (ending == Ending::Late && Some(at) < self.may_be_off_until)
+            || (ending == Ending::Late && self.may_be_off_until.is_some_and(|until| at < until))
     }
 
     /// The end of the quiet hours that keep it from being woken in time for `at`, if any do.

@@ -197,7 +197,7 @@ impl<'a> Candidates<'a> {
 /// passed the vote on since it came up, and that host's `stay` then had two hours or more to go.
 fn was_relieved_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
     let Some(&passed) = ctx.ledger.voters.passed.get(usual) else { return false };
-    ctx.ledger.host(usual).since <= Some(passed)
+    ctx.ledger.host(usual).since.is_none_or(|since| since <= passed)
         && stay.until.is_some_and(|until| until >= passed + SHORTEST_VOTE_TURN)
 }
 

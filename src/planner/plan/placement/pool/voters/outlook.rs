@@ -352,7 +352,8 @@ impl VoteOutlook {
         let mut described = Vec::new();
         let mut cheaper_votes = 0;
         for (voter, state) in self.candidates.iter().zip(states) {
-            if Some(state.at) < voter.away_until || state.outlook.never_returns_if(state.ending) {
+            let is_away = voter.away_until.is_some_and(|until| state.at < until);
+            if is_away || state.outlook.never_returns_if(state.ending) {
                 continue;
             }
             let is_usual_voter = cheaper_votes < self.open_votes;
