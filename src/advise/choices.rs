@@ -123,9 +123,12 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
 /// Whether what the present policy does with a guest is only a default, and not the owner's
 /// decision.
 fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, risk: Option<StopRisk>) -> bool {
+    if home.leaves_alone(&home.findings.seen.guests[&vmid].host) {
+        return false;
+    }
+
     let rule = home.rule(vmid);
     match present {
-        _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
         ChoiceKind::Keep => !rule.is_some_and(forbids_moving) || home.is_kept_for_vote(vmid),
         ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
         // Before the first advice, a rule for all guests is the guess of `spot init`.

@@ -270,8 +270,11 @@ impl Summariser<'_> {
 
     /// The line of a guest that is usually stopped.
     fn on_demand_sentence(&self, vmid: Vmid, host: &HostName) -> String {
+        if self.advice.guest(vmid).is_none() {
+            return "Runs when you start it.".into();
+        }
+
         let then = match self.forecasts.get(&vmid) {
-            _ if self.advice.guest(vmid).is_none() => return "Runs when you start it.".into(),
             Some(forecast) if forecast.stops => format!("shuts down with {host}"),
             Some(_) => format!("keeps {host} on"),
             None => format!("moves to another host when {host} sleeps"),

@@ -503,10 +503,11 @@ fn save(
     let price = has_new_price.then(|| answers.tariff.price_text());
     let additions = ConfigAdditions { price, doors: &review.advice.doors };
     let commands = additions.lines();
-    let sentence = match occasion.config_file.as_ref() {
-        _ if commands.is_empty() => {
-            return Ok(SavedAdvice { backup, changed_config: false, left_to_do: None });
-        }
+    if commands.is_empty() {
+        return Ok(SavedAdvice { backup, changed_config: false, left_to_do: None });
+    }
+
+    let sentence = match &occasion.config_file {
         Some(config_file) => match additions.write(config_file) {
             Ok(()) => return Ok(SavedAdvice { backup, changed_config: true, left_to_do: None }),
             Err(why) => {

@@ -254,10 +254,11 @@ impl RequestContext<'_> {
         let is_partitioned = self.world.hosts[&target].phase.in_cluster()
             && !self.world.sees(&self.receiving_host, &target)
             && self.world.view(&target).is_some();
+        if is_partitioned {
+            return Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER));
+        }
+
         match self.world.api_state(&target) {
-            _ if is_partitioned => {
-                Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER))
-            }
             ApiState::Answers => {
                 self.executing_host = target;
                 Ok(FORWARDED)

@@ -293,12 +293,10 @@ fn add_machines_and_ways(
 fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value {
     let mut entry =
         json!({ "id": names(NameKind::Backup, &job.id), "enabled": u8::from(job.enabled) });
-    match job.next_run {
-        _ if CalendarEvent::parse(&job.schedule).is_some() => {
-            entry["schedule"] = job.schedule.as_str().into();
-        }
-        Some(next) => entry["next-run"] = next.as_second().into(),
-        None => {}
+    if CalendarEvent::parse(&job.schedule).is_some() {
+        entry["schedule"] = job.schedule.as_str().into();
+    } else if let Some(next) = job.next_run {
+        entry["next-run"] = next.as_second().into();
     }
 
     if let Some(storage) = &job.storage {

@@ -7,8 +7,11 @@ use spot_yaml::yaml::{self, Node};
 /// In a policy every single value is text, and its key says what it means. So `1.30` must not
 /// become the number 1.3. Such a value gets a tag, which makes [`flow`] write it as it was.
 pub fn as_written(node: &Node) -> Value {
+    if node.is_nothing() {
+        return Value::Null;
+    }
+
     match &node.value {
-        _ if node.is_nothing() => Value::Null,
         yaml::Value::Scalar { text, plain: true } => match serde_yaml::from_str(text) {
             Ok(typed @ (Value::Bool(_) | Value::Number(_))) if flow(&typed) == *text => typed,
             Ok(Value::Bool(_) | Value::Number(_)) => {

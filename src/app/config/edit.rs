@@ -129,10 +129,11 @@ fn end_of(text: &str, node: &Node) -> usize {
     };
 
     let start = node.span.start;
+    if is_flow(text, node) {
+        return end_of_brackets(text, last.map_or(start + 1, |last| end_of(text, last)));
+    }
+
     match (last, text[start..].chars().next()) {
-        _ if is_flow(text, node) => {
-            end_of_brackets(text, last.map_or(start + 1, |last| end_of(text, last)))
-        }
         (Some(last), _) => end_of(text, last),
         // The parser's span of a quoted value includes the comment after it.
         (None, Some(quote @ ('"' | '\''))) => end_of_quotes(text, start, quote),

@@ -86,11 +86,15 @@ impl Section {
     pub fn excluded_by(&self, kind: &str) -> Vec<&'static str> {
         let kinds = self.kinds();
         let excluded = |key: &&Key| match key.only_with {
-            _ if key.name == kind => false,
             [] => kinds.contains(&key.name),
             allowed => !allowed.contains(&kind),
         };
-        self.keys.iter().filter(excluded).map(|key| key.name).collect()
+        self.keys
+            .iter()
+            .filter(|key| key.name != kind)
+            .filter(excluded)
+            .map(|key| key.name)
+            .collect()
     }
 
     /// The keys whose change a reload does not take.

@@ -110,10 +110,13 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 
 /// `line` without its comment. A `#` after an open quote belongs to a value.
 fn without_comment(line: &str) -> &str {
+    if line.trim_start().starts_with('#') {
+        return "";
+    }
+
     let has_open_quote =
         |text: &str| ['"', '\''].iter().any(|quote| text.matches(*quote).count() % 2 == 1);
     match line.split_once(" #") {
-        _ if line.trim_start().starts_with('#') => "",
         Some((setting, _)) if !has_open_quote(setting) => setting,
         Some(_) | None => line,
     }

@@ -291,8 +291,11 @@ fn edits(from: &Conf, to: &Conf) -> String {
     }
 
     for ((key, before), (_, after)) in from.quorum.numbers().into_iter().zip(to.quorum.numbers()) {
+        if before == after {
+            continue;
+        }
+
         match after {
-            _ if before == after => {}
             Some(value) => edits.push(format!("write `{key}: {value}` in the section `quorum`")),
             None => edits.push(format!("remove `{key}`")),
         }

@@ -153,8 +153,11 @@ impl ArpProxy {
     }
 
     pub fn hear(&mut self, frame: &Frame, now: Duration) -> Vec<Action> {
+        if self.is_over() {
+            return Vec::new();
+        }
+
         let call = match frame {
-            _ if self.is_over() => return Vec::new(),
             // Some switches send a frame back to its sender.
             Frame::Arp(arp) if arp.source == self.interface.mac => return Vec::new(),
             Frame::Arp(arp) if arp.sender == self.order.sleeper.address => {

@@ -49,10 +49,16 @@ impl PublicAuthorities {
     ) -> Result<ServerCertVerified, rustls::Error> {
         let refused = |why| refusal(NotPublic { name: name.to_owned(), why });
         let server = ServerName::try_from(name).map_err(|_| refused("cannot have such a name"))?;
-        self.0.verify_server_cert(shown, issuers, &server, &[], now).map_err(|error| match error {
-            _ if is_not_valid_yet(&error) => error,
-            rustls::Error::InvalidCertificate(why) => refused(certificate(&why)),
-            _ => refused("cannot be verified"),
+
+        self.0.verify_server_cert(shown, issuers, &server, &[], now).map_err(|error| {
+            if is_not_valid_yet(&error) {
+                return error;
+            }
+
+            match error {
+                rustls::Error::InvalidCertificate(why) => refused(certificate(&why)),
+                _ => refused("cannot be verified"),
+            }
         })
     }
 

@@ -148,11 +148,14 @@ impl HostAction {
 
     /// The action of the host's main button.
     pub(super) fn primary(status: &Status, host: &HostView) -> Option<HostAction> {
+        if host.frozen {
+            return HostAction::Unfreeze.applies_to(host).then_some(HostAction::Unfreeze);
+        }
+        if let Some(down) = pending_down(status, host) {
+            return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
+        }
+
         let first = match host.state {
-            _ if host.frozen => HostAction::Unfreeze,
-            _ if let Some(down) = pending_down(status, host) => {
-                return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
-            }
             StateCode::On | StateCode::Starting => HostAction::Down,
             StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => HostAction::Up,
             _ => return None,

@@ -25,8 +25,11 @@ pub(super) fn main_buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 
 /// The primary action, and then "Keep on" for a host that is on and can be turned off.
 fn main_actions(ctx: &PageContext<'_>, host: &HostView) -> Vec<HostAction> {
+    if !ctx.offers_actions() {
+        return Vec::new();
+    }
+
     match HostAction::primary(ctx.status(), host) {
-        _ if !ctx.offers_actions() => Vec::new(),
         Some(HostAction::Down) if host.state == StateCode::On => {
             vec![HostAction::Down, HostAction::Up]
         }

@@ -17,8 +17,11 @@ pub(super) fn capitalised(text: &str, is_name: impl Fn(&str) -> bool) -> String 
     let is_ordinary = first.chars().all(|letter| letter.is_ascii_lowercase() || letter == '-')
         && !PROGRAMS.split(' ').any(|program| program == first)
         && !is_name(first);
+    if !is_ordinary {
+        return text.to_owned();
+    }
+
     match first {
-        _ if !is_ordinary => text.to_owned(),
         "vm" | "ct" => first.to_ascii_uppercase() + &text[first.len()..],
         _ => with_capital(text),
     }

@@ -50,10 +50,13 @@ pub(super) async fn read(request: Request<Incoming>) -> Result<ApiRequest, HttpR
 }
 
 fn form(headers: &HeaderMap, body: &Bytes) -> Result<Vec<(String, String)>, HttpRefusal> {
+    if body.is_empty() {
+        return Ok(Vec::new());
+    }
+
     let kind = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let unknown = || HttpRefusal(506, format!("unsupported content type '{kind}'"));
     match kind.split(';').next().unwrap_or_default().trim() {
-        _ if body.is_empty() => Ok(Vec::new()),
         "" | "application/x-www-form-urlencoded" => {
             Ok(pairs(std::str::from_utf8(body).map_err(|_| unknown())?))
         }

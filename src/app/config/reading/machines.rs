@@ -321,8 +321,11 @@ impl ConfigReader<'_> {
         form: &str,
     ) -> Option<String> {
         let text = self.any_url(at)?;
+        if text == UNREAD_URL {
+            return Some(text);
+        }
+
         let why = match Url::parse(&text) {
-            _ if text == UNREAD_URL => return Some(text),
             Err(_) => "is not a URL",
             Ok(url) if url.domain().is_some_and(|name| name.contains([';', ','])) => "is not a URL",
             Ok(url) if url.query().is_some() => "has a part after `?`, which spot would not send",
