@@ -258,9 +258,9 @@ impl FromStr for DoorAnswer {
             .split(',')
             .map(|port| {
                 let port = port.trim().trim_end_matches("/tcp");
-                let number =
-                    port.strip_suffix("/udp").unwrap_or(port).parse::<std::num::NonZeroU16>();
-                number.map(|_| port.to_owned()).map_err(|_| invalid())
+                let number = port.strip_suffix("/udp").unwrap_or(port);
+                let is_valid = number.parse::<std::num::NonZeroU16>().is_ok();
+                if is_valid { Ok(port.to_owned()) } else { Err(invalid()) }
             })
             .collect::<Result<_, _>>()?;
         Ok(DoorAnswer { address, ports })

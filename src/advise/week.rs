@@ -255,8 +255,11 @@ mod tests {
         let half_hour = |at: u32| (monday + Duration::from_mins(30) * at, used.contains(&(at / 2)));
         let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
 
-        let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed());
-        found.iter().map(|window| format!("{} {}", window.from(), window.length())).collect()
+        let needed = WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed();
+        windows(&needed)
+            .iter()
+            .map(|window| format!("{} {}", window.from(), window.length()))
+            .collect()
     }
 
     fn weekly(weeks: u32, days: &[u32], from: u32, until: u32) -> Vec<(u32, u32, u32)> {

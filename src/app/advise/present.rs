@@ -33,8 +33,9 @@ impl PresentPolicy {
     /// although its guests cannot be read then.
     pub fn hosts_kept_on(&self) -> BTreeSet<HostName> {
         let Some((home, _)) = &self.read else { return BTreeSet::new() };
-        let hosts = AdviceSummary::of(home, &WholeAdvice::judging(home), Mover::Spot).hosts;
-        hosts
+
+        AdviceSummary::of(home, &WholeAdvice::judging(home), Mover::Spot)
+            .hosts
             .into_iter()
             .filter(|host| !host.can_sleep)
             .map(|host| host.name)

@@ -606,7 +606,7 @@ impl Member {
 
     /// The flags by the names of `corosync-quorumtool`, without the QDevice's.
     pub fn shown_flags(&self) -> BTreeSet<String> {
-        let shown = [
+        let flags = [
             (self.quorate, "Quorate"),
             (self.two_node, "2Node"),
             (self.wait_for_all, "WaitForAll"),
@@ -614,7 +614,7 @@ impl Member {
             (self.tie_breaker.is_some(), "AutoTieBreaker"),
             (self.allow_downscale, "AllowDownscale"),
         ];
-        shown.iter().filter(|(on, _)| *on).map(|(_, name)| (*name).to_owned()).collect()
+        flags.iter().filter(|(on, _)| *on).map(|(_, name)| (*name).to_owned()).collect()
     }
 
     pub fn ring(&self) -> &BTreeSet<NodeId> {

@@ -34,10 +34,13 @@ impl PublicAuthorities {
         roots.add_parsable_certificates(authorities);
 
         let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let built = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
-        built.map(PublicAuthorities).map_err(|_| {
-            "`certificate_name` needs public CAs, and this system has none; install the package ca-certificates".to_owned()
-        })
+        let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
+            .build()
+            .map_err(|_| {
+                "`certificate_name` needs public CAs, and this system has none; install the \
+                 package ca-certificates"
+            })?;
+        Ok(PublicAuthorities(verifier))
     }
 
     pub(super) fn verify(

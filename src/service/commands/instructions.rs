@@ -79,8 +79,10 @@ impl CommandContext<'_> {
 
     /// The number of the latest command of `user` for `host` that still applies.
     pub(super) fn latest_command(&self, host: &HostName, user: &str) -> Option<CommandNumber> {
-        let all = self.instructions(host, user);
-        all.iter().rfind(|instruction| instruction.is_of(user)).map(Instruction::number)
+        self.instructions(host, user)
+            .iter()
+            .rfind(|instruction| instruction.is_of(user))
+            .map(Instruction::number)
     }
 
     /// The number of the command that is being judged, unless it repeats an earlier one.

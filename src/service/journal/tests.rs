@@ -60,8 +60,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
 }
 
 fn entries(journal: &Journal) -> Vec<Entry> {
-    let all = journal.history(&HistoryFilter::default()).unwrap();
-    all.into_iter().map(|kept| kept.entry).collect()
+    journal.history(&HistoryFilter::default()).unwrap().into_iter().map(|kept| kept.entry).collect()
 }
 
 #[test]
@@ -305,8 +304,14 @@ fn the_history_names_the_subject_of_an_answer() {
             limit,
             ..HistoryFilter::default()
         };
-        let kept = store.journal.history(&filter).unwrap();
-        kept.into_iter().map(|kept| kept.kind).collect::<Vec<_>>().join(" ")
+        store
+            .journal
+            .history(&filter)
+            .unwrap()
+            .into_iter()
+            .map(|kept| kept.kind)
+            .collect::<Vec<_>>()
+            .join(" ")
     };
 
     assert_eq!(

@@ -34,8 +34,12 @@ impl LatentFaults {
 
     /// Whether `request` runs into a fault. Each fault occurs once.
     pub fn take_for(&mut self, request: &Request) -> bool {
-        let place = self.0.iter().position(|trigger| trigger.fits(request));
-        place.map(|place| self.0.remove(place)).is_some()
+        let Some(index) = self.0.iter().position(|trigger| trigger.fits(request)) else {
+            return false;
+        };
+
+        self.0.remove(index);
+        true
     }
 }
 

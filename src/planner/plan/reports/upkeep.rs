@@ -230,8 +230,10 @@ mod tests {
 
     fn warned(record: &UpkeepRecord, upkeep: bool, on_day: i64) -> String {
         let settings = HostSettings { upkeep, ..HostSettings::default() };
-        let found = warnings(&"host3".into(), &settings, record, day(on_day));
-        found.iter().map(|warning| warning.sentence.clone() + &warning.remedy).collect()
+        warnings(&"host3".into(), &settings, record, day(on_day))
+            .iter()
+            .map(|warning| warning.sentence.clone() + &warning.remedy)
+            .collect()
     }
 
     #[test]

@@ -167,8 +167,8 @@ pub fn judge_other_mounts(
             return Ok(());
         }
 
-        let members = ctx.seen.members();
-        members
+        ctx.seen
+            .members()
             .iter()
             .filter(|member| {
                 *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
