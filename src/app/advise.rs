@@ -240,7 +240,7 @@ async fn read_home(
     };
 
     let mut backend =
-        connect::backend(config, policy.as_ref(), RealClock::new(true))?.only_reading();
+        connect::backend(config, policy.as_ref(), RealClock::trusted())?.only_reading();
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
     let mut findings =

@@ -290,7 +290,7 @@ fn draw_for_setup(findings: &DoctorFindings, is_wanted: impl Fn(&DoctorFinding) 
 /// The rules that PVE's firewall lacks, as `spot setup` shows them; empty if there are none.
 pub async fn missing_firewall_rules(config: &Config) -> anyhow::Result<String> {
     let policy = config.policies.in_force(&config.state).read().policy;
-    let mut backend = connect::backend(config, policy.as_ref(), RealClock::new(true))?;
+    let mut backend = connect::backend(config, policy.as_ref(), RealClock::trusted())?;
     let seen = backend.observe_once(&[], ANSWER_TIMEOUT).await;
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
@@ -494,7 +494,7 @@ impl<'a> DoctorContext<'a> {
 }
 
 async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
-    let mut backend = connect::backend(config, policy, RealClock::new(true))?;
+    let mut backend = connect::backend(config, policy, RealClock::trusted())?;
     let mut questions = vec![Question::Permissions];
     questions.push(match config.hosts.first() {
         Some((host, _)) if config.standalone => Question::OtherNodes(host.clone()),

@@ -573,6 +573,6 @@ async fn trusts_clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::R
         Some(other) => anyhow::bail!("--clock is `check` or `trust`, not `{other}`"),
         // On a simulated cluster a wrong clock does no harm.
         None => Ok(found.on_loopback()
-            && RealClock::new(false).ask_state().await != ClockState::Synchronised),
+            && RealClock::checked().ask_state().await != ClockState::Synchronised),
     }
 }

@@ -178,7 +178,7 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
 
 /// Asks every member for its report, once, and waits until each has arrived or failed.
 async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation> {
-    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
+    let mut backend = connect::backend(config, Some(policy), RealClock::trusted())?;
     let seen = backend.observe_once(&[Question::ConfiguredVotes], MEMBERSHIP_TIMEOUT).await;
     if seen.members().is_empty() {
         anyhow::bail!(check::why_no_answer(&seen));

@@ -34,6 +34,16 @@ struct CachedClockState {
 }
 
 impl RealClock {
+    /// A clock that counts as right without asking systemd.
+    pub fn trusted() -> RealClock {
+        RealClock::new(true)
+    }
+
+    /// A clock that asks systemd whether it is synchronised.
+    pub fn checked() -> RealClock {
+        RealClock::new(false)
+    }
+
     /// `trusted`: the owner states that the clock is right (`clock: trust`).
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
     pub fn new(trusted: bool) -> RealClock {
@@ -142,7 +152,7 @@ mod tests {
 
     #[test]
     fn the_real_clock_knows_when_its_machine_booted() {
-        let clock = RealClock::new(true);
+        let clock = RealClock::trusted();
         assert!(clock.booted().is_some_and(|booted| booted < clock.now().civil));
     }
 }

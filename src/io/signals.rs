@@ -384,7 +384,7 @@ mod tests {
 
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         tokio::task::LocalSet::new().block_on(&runtime, async {
-            let clock = spot_backend::RealClock::new(true);
+            let clock = spot_backend::RealClock::trusted();
             follow(&sources, &clock, &paused.subscribe(), move |name, _| {
                 note.send(name.to_owned()).unwrap();
             });

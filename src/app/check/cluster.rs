@@ -111,7 +111,7 @@ pub fn why_no_answer(seen: &Observation) -> String {
 }
 
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
-    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?.only_reading();
+    let mut backend = connect::backend(config, Some(policy), RealClock::trusted())?.only_reading();
     let has_votes = !config.standalone;
     let mut questions = if has_votes { vec![Question::ConfiguredVotes] } else { Vec::new() };
     let seen = backend.observe_once(&questions, MEMBERSHIP_TIMEOUT).await;

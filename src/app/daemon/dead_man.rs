@@ -40,7 +40,7 @@ pub(super) async fn call(
         }
     };
 
-    let clock = RealClock::new(true);
+    let clock = RealClock::trusted();
     let mut fault = None;
     // The first completed turn counts too.
     turns.mark_unchanged();

@@ -95,7 +95,7 @@ pub(super) async fn observe_guest_configs(
     let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
 
     if !questions.is_empty() {
-        let clock = spot_backend::RealClock::new(true);
+        let clock = spot_backend::RealClock::trusted();
         let mut backend = connect::backend(doctor.config, doctor.policy, clock)?;
         let mut read = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         for question in &questions {

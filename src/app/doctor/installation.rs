@@ -292,7 +292,7 @@ async fn clock(config: &Config, findings: &mut DoctorFindings) {
     }
 
     let mut results = findings.start("clock", "timedatectl show --property=NTPSynchronized");
-    match RealClock::new(false).ask_state().await {
+    match RealClock::checked().ask_state().await {
         ClockState::Synchronised | ClockState::Vouched => {
             results.good("this machine's clock is synchronised");
             return;

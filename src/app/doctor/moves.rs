@@ -58,7 +58,7 @@ async fn observe_guests(
     doctor: &DoctorContext<'_>,
     policy: &Policy,
 ) -> anyhow::Result<Observation> {
-    let backend = connect::backend(doctor.config, Some(policy), RealClock::new(true))?;
+    let backend = connect::backend(doctor.config, Some(policy), RealClock::trusted())?;
     let is_readable = |guest: &ObservedGuest| {
         !guest.template && guest.lock.is_none() && doctor.seen.is_member(&guest.host)
     };

@@ -96,7 +96,7 @@ async fn observe_relays(
     let questions: Vec<_> =
         policy.hosts().keys().filter_map(|host| sender::relay_question(&facts, host)).collect();
     if !questions.is_empty() {
-        let mut backend = connect::backend(doctor.config, Some(policy), RealClock::new(true))?;
+        let mut backend = connect::backend(doctor.config, Some(policy), RealClock::trusted())?;
         let mut read = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         seen.answers.append(&mut read.answers);
     }

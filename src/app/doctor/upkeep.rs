@@ -27,7 +27,7 @@ pub(super) async fn upkeep(
         doctor.seen.clone()
     } else {
         let mut backend =
-            connect::backend(doctor.config, Some(policy), spot_backend::RealClock::new(true))?;
+            connect::backend(doctor.config, Some(policy), spot_backend::RealClock::trusted())?;
         backend.observe_once(&questions, ANSWER_TIMEOUT).await
     };
 

@@ -287,7 +287,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(RightsChange::default());
         }
 
-        let mut backend = connect::backend(&config, None, RealClock::new(true))?;
+        let mut backend = connect::backend(&config, None, RealClock::trusted())?;
         let seen = backend.observe_once(&[Question::Permissions], PERMISSIONS_TIMEOUT).await;
         if seen.standalone.as_ref().is_some_and(|only| only.silent_for.is_some()) {
             // A host that sleeps cannot be asked; its rights are compared when it is on.

@@ -30,7 +30,7 @@ pub async fn presumed_sleepers(
         return Ok(kept_on);
     }
 
-    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
+    let mut backend = connect::backend(config, Some(policy), RealClock::trusted())?;
     let seen = backend.observe_once(&[Question::Permissions], READ_TIMEOUT).await;
     kept_on.retain(|host| {
         seen.hosts.get(host).zip(seen.permissions()).is_some_and(|(observed, permissions)| {
