@@ -273,11 +273,7 @@ impl Home {
     }
 
     pub(super) fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
-        self.policy.guest_rule(&GuestTraits::of(
-            vmid,
-            self.findings.seen.guests.get(&vmid)?,
-            || None,
-        ))
+        self.policy.guest_rule(&GuestTraits::of(vmid, self.findings.seen.guests.get(&vmid)?))
     }
 
     /// The keys of a guest's present rule, without its `match`.
@@ -449,7 +445,7 @@ fn guest_uses(
 
         let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
-        let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed, || None));
+        let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed));
         let thresholds = rule.and_then(stated_thresholds);
         uses.insert(*vmid, GuestUse::of(history, state, thresholds, &jobs.unwrap_or_default()));
     }

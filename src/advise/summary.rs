@@ -226,7 +226,7 @@ impl Summariser<'_> {
     }
 
     fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
-        let traits = GuestTraits::of(vmid, &self.home.findings.seen.guests[&vmid], || None);
+        let traits = GuestTraits::of(vmid, &self.home.findings.seen.guests[&vmid]);
         self.advice.policy.guest_rule(&traits)
     }
 

@@ -342,7 +342,7 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
 fn add_requests(policy: &mut Policy, home: &Home, advice: &WholeAdvice, assumed: &mut Vec<String>) {
     let requested = advice.requested_guests(home);
     for vmid in &requested {
-        let traits = GuestTraits::of(*vmid, &home.findings.seen.guests[vmid], || None);
+        let traits = GuestTraits::of(*vmid, &home.findings.seen.guests[vmid]);
         let Some(rule) = policy.guest_rule(&traits).cloned() else { continue };
         let matches = Match { vmids: Some([*vmid].into()), ..Match::default() };
         policy.guests.insert(0, GuestRule { matches, knock: true, ..rule });
@@ -369,8 +369,7 @@ fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) 
     let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
     let Some(usage) = home.uses.get(&vmid) else { return };
     let Some(observed) = home.findings.seen.guests.get(&vmid) else { return };
-    let knocks =
-        policy.guest_rule(&GuestTraits::of(vmid, observed, || None)).is_some_and(|rule| rule.knock);
+    let knocks = policy.guest_rule(&GuestTraits::of(vmid, observed)).is_some_and(|rule| rule.knock);
 
     let habit = |(begins, ends): (Timestamp, Timestamp)| {
         let local = begins.to_zoned(home.zone.clone());

@@ -402,14 +402,15 @@ pub struct GuestTraits<'a> {
 }
 
 impl<'a> GuestTraits<'a> {
-    /// The properties of a guest in PVE; `known` gives its last known name if PVE has dropped it.
-    pub fn of(
-        vmid: Vmid,
-        guest: &'a ObservedGuest,
-        known: impl FnOnce() -> Option<&'a str>,
-    ) -> GuestTraits<'a> {
-        let name = guest.name.as_deref().or_else(known);
+    /// The properties of a guest as PVE lists it now.
+    pub fn of(vmid: Vmid, guest: &'a ObservedGuest) -> GuestTraits<'a> {
+        let name = guest.name.as_deref();
         GuestTraits { vmid, kind: guest.kind, name, tags: &guest.tags, pool: guest.pool.as_deref() }
+    }
+
+    /// Falls back on the guest's last known name if PVE has dropped it.
+    pub fn or_known_name(self, known: impl FnOnce() -> Option<&'a str>) -> GuestTraits<'a> {
+        GuestTraits { name: self.name.or_else(known), ..self }
     }
 }
 

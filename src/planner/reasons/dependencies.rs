@@ -120,7 +120,8 @@ impl Dependencies {
             .iter()
             .filter(|(_, guest)| !guest.template)
             .map(|(vmid, guest)| {
-                let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
+                let traits = GuestTraits::of(*vmid, guest)
+                    .or_known_name(|| ledger.guest(*vmid).name.as_deref());
                 let storages = seen.guest_facts(*vmid).map(|config| &config.needed);
                 GuestSetup {
                     vmid: *vmid,

@@ -83,7 +83,7 @@ impl<'a> Guest<'a> {
 
     /// The properties of the guest that rules can match.
     pub fn traits(self) -> GuestTraits<'a> {
-        GuestTraits::of(self.vmid, self.seen, || self.record.name.as_deref())
+        GuestTraits::of(self.vmid, self.seen).or_known_name(|| self.record.name.as_deref())
     }
 
     /// Whether it has windows of its own.
@@ -222,7 +222,7 @@ impl<'a> Facts<'a> {
         let guest_with_rule = |(vmid, observed): (&Vmid, &'a ObservedGuest)| {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
-            let traits = GuestTraits::of(*vmid, observed, || record.name.as_deref());
+            let traits = GuestTraits::of(*vmid, observed).or_known_name(|| record.name.as_deref());
             let door = seen
                 .doors
                 .values()

@@ -207,7 +207,7 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
         guest.status.may_run() && !guest.status.is_interrupted() && seen.is_member(&guest.host)
     });
     for (vmid, guest) in running {
-        let rule = matcher.rule(&GuestTraits::of(*vmid, guest, || None));
+        let rule = matcher.rule(&GuestTraits::of(*vmid, guest));
         for condition in rule.into_iter().flat_map(GuestRule::conditions) {
             signals.remove(&condition.signal);
         }

@@ -349,7 +349,7 @@ impl GuestView {
         record: Option<&GuestRecord>,
         matcher: Option<&Matcher<'_>>,
     ) -> GuestView {
-        let traits = GuestTraits::of(vmid, guest, || record?.name.as_deref());
+        let traits = GuestTraits::of(vmid, guest).or_known_name(|| record?.name.as_deref());
         let rule = matcher.and_then(|matcher| matcher.rule(&traits));
 
         GuestView {

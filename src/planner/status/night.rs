@@ -105,7 +105,8 @@ fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
             continue;
         }
 
-        let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
+        let traits =
+            GuestTraits::of(*vmid, guest).or_known_name(|| ledger.guest(*vmid).name.as_deref());
         let rule = policy.guest_rule(&traits);
         let may_be_stopped = rule.is_some_and(|rule| rule.otherwise.interrupts());
         if guest.ha.is_some() {

@@ -140,7 +140,7 @@ fn with_off_condition(
     let mut guests = Vec::new();
     for (vmid, guest) in seen.guests.iter() {
         let holds = policy
-            .guest_rest_conditions(GuestTraits::of(*vmid, guest, || None))
+            .guest_rest_conditions(GuestTraits::of(*vmid, guest))
             .filter(|(_, when)| considered == OffConditions::All || when.over_leases)
             .any(|(_, when)| ledger.conditions.counting(&when.is).is_some());
         if holds {
@@ -176,7 +176,7 @@ fn certain_rules<'a>(
     let matcher = policy.matcher();
     let with_rule = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         let last_known_name = || ledger.guest(*vmid).name.as_deref();
-        let traits = GuestTraits::of(*vmid, guest, last_known_name);
+        let traits = GuestTraits::of(*vmid, guest).or_known_name(last_known_name);
         // A guest whose name or pool is unknown might match another rule, so none applies.
         let lacks_name = traits.name.is_none() && by_name;
         let lacks_pool = guest.pool.is_none() && !pools_known;
