@@ -120,7 +120,9 @@ pub struct WebSettings {
 
 /// The page, shared by all its connections.
 #[derive(Clone)]
-pub struct Web(Arc<WebState>);
+pub struct Web {
+    state: Arc<WebState>,
+}
 
 struct WebState {
     feed: ServiceFeed,
@@ -207,7 +209,7 @@ fn locked_out(from: IpAddr, wait: Duration) -> Response {
 impl Web {
     pub fn new(feed: ServiceFeed, settings: WebSettings) -> Web {
         let followers = Arc::new(Semaphore::new(FOLLOWERS));
-        Web(Arc::new(WebState {
+        let state = WebState {
             feed,
             settings,
             logins: Mutex::default(),
@@ -223,42 +225,43 @@ impl Web {
             api: OnceLock::new(),
             health: monitors::HealthTracker::default(),
             successor: OnceLock::new(),
-        }))
+        };
+        Web { state: Arc::new(state) }
     }
 
     /// Adds the webhook for pushes to the policies' repository.
     pub fn with_push_hook(self, pushes: PushHook) -> Web {
         // If a webhook is set already, it stays.
-        let _ = self.0.pushes.set(pushes);
+        let _ = self.state.pushes.set(pushes);
         self
     }
 
     /// Adds the doors of `spot.yaml`.
     pub fn with_doors(self, doors: Doors) -> Web {
-        let _ = self.0.doors.set(doors);
+        let _ = self.state.doors.set(doors);
         self
     }
 
     /// Opens `/api/v1` to its tokens.
     pub fn with_api(self, api: Api) -> Web {
-        let _ = self.0.api.set(api);
+        let _ = self.state.api.set(api);
         self
     }
 
     fn doors(&self) -> Option<&Doors> {
-        self.0.doors.get()
+        self.state.doors.get()
     }
 
     fn pushes(&self) -> Option<&PushHook> {
-        self.0.pushes.get()
+        self.state.pushes.get()
     }
 
     /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
     pub async fn serve(self, listener: tokio::net::TcpListener) {
-        let mut publications = self.0.feed.published.clone();
+        let mut publications = self.state.feed.published.clone();
         let note_turns = async {
             while publications.changed().await.is_ok() {
-                self.0.health.note_turn();
+                self.state.health.note_turn();
             }
         };
         tokio::join!(note_turns, socket::serve(listener, &self));
@@ -275,26 +278,26 @@ impl Web {
 
     /// The status of the last turn.
     fn published(&self) -> Arc<Published> {
-        self.0.feed.published.borrow().clone()
+        self.state.feed.published.borrow().clone()
     }
 
     /// The time of the last turn, in the zone of the policies.
     fn local_now(&self) -> Zoned {
         let published = self.published();
         let zone = published.policy.as_ref().and_then(|policy| policy.zone());
-        published.status.at.to_zoned(zone.unwrap_or(&self.0.settings.zone).clone())
+        published.status.at.to_zoned(zone.unwrap_or(&self.state.settings.zone).clone())
     }
 
     /// The history of the week before `at`, read once for each status.
     async fn past(&self, at: Timestamp) -> Result<Arc<ClusterHistory>, ServiceTrouble> {
-        let cache = || self.0.past.lock().expect("no code panics while it holds the past");
+        let cache = || self.state.past.lock().expect("no code panics while it holds the past");
         if let Some((known, past)) = &*cache()
             && *known == at
         {
             return Ok(past.clone());
         }
 
-        let read = self.0.feed.past.clone();
+        let read = self.state.feed.past.clone();
         let from = Week::journal_since(at);
         let past = Arc::new(self.on_thread(move || read(from)).await?);
         *cache() = Some((at, past.clone()));
@@ -302,7 +305,7 @@ impl Web {
     }
 
     async fn search(&self, wanted: HistorySearch) -> Result<SearchResults, ServiceTrouble> {
-        let search = self.0.feed.search.clone();
+        let search = self.state.feed.search.clone();
         self.on_thread(move || search(&wanted)).await
     }
 
@@ -312,7 +315,7 @@ impl Web {
         &self,
         read: impl FnOnce() -> Result<T, ServiceTrouble> + Send + 'static,
     ) -> Result<T, ServiceTrouble> {
-        let slot = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
+        let slot = self.state.reads.clone().acquire_owned().await.expect("it is never closed");
         let reading = tokio::task::spawn_blocking(move || {
             // Held until the read ends, even if the request was cancelled.
             let _slot = slot;
@@ -322,28 +325,28 @@ impl Web {
     }
 
     fn logins(&self) -> MutexGuard<'_, Authenticator> {
-        self.0.logins.lock().expect("no code panics while it holds the guard")
+        self.state.logins.lock().expect("no code panics while it holds the guard")
     }
 
     /// The session of a logged-in user.
     fn session(&self, headers: &HeaderMap) -> Option<Session> {
-        self.0.settings.password.as_ref()?;
+        self.state.settings.password.as_ref()?;
         self.logins().session(headers, auth::now())
     }
 
     fn may_read(&self, headers: &HeaderMap) -> bool {
-        !self.0.settings.private || self.session(headers).is_some()
+        !self.state.settings.private || self.session(headers).is_some()
     }
 
     fn check_bearer(&self, headers: &HeaderMap, from: IpAddr) -> BearerCheck {
         let Some(given) = auth::bearer(headers) else { return BearerCheck::Missing };
-        if self.0.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
+        if self.state.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
             return BearerCheck::Accepted;
         }
 
-        let Some(password) = &self.0.settings.password else { return BearerCheck::Wrong };
+        let Some(password) = &self.state.settings.password else { return BearerCheck::Wrong };
         let mut bearer_attempts =
-            self.0.bearer_attempts.lock().expect("no code panics while it holds the guard");
+            self.state.bearer_attempts.lock().expect("no code panics while it holds the guard");
         match bearer_attempts.check_login(password, given, from, auth::now()) {
             Ok(()) => BearerCheck::Accepted,
             Err(LoginRefusal::LockedOut(wait)) => BearerCheck::LockedOut(from, wait),
@@ -428,14 +431,14 @@ async fn limit_answer_time(request: Request, next: Next) -> Response {
 /// Behind a trusted proxy the client is the one that the proxy names: its failed logins and its
 /// requests count apart from those of others.
 async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next) -> Response {
-    let proxies = &web.0.settings.proxies;
+    let proxies = &web.state.settings.proxies;
     let from = request.extensions().get::<PeerAddress>().map(|PeerAddress(from)| *from);
     let Some(proxy) = from.filter(|from| auth::trusted(proxies, *from)) else {
         return next.run(request).await;
     };
 
     let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
-    let Some(_slot) = web.0.clients.admit(client) else {
+    let Some(_slot) = web.state.clients.admit(client) else {
         let retry_headers = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
         let sentence = "too many requests of yours are in progress; try again\n";
         return (StatusCode::SERVICE_UNAVAILABLE, retry_headers, sentence).into_response();
@@ -456,7 +459,7 @@ async fn refuse_foreign_host_names(
 ) -> Response {
     let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
     let path = request.uri().path();
-    if host.is_some_and(|host| auth::is_own_host(host, &web.0.settings.names))
+    if host.is_some_and(|host| auth::is_own_host(host, &web.state.settings.names))
         || path == "/hooks/policies"
     {
         return next.run(request).await;

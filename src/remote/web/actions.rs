@@ -141,7 +141,7 @@ async fn confirm(
 
 /// The answer to a user who is not logged in.
 pub(super) fn not_logged_in(web: &Web) -> Response {
-    match web.0.settings.password {
+    match web.state.settings.password {
         Some(_) => {
             login::login_required(Some("Log in to start guests, and to turn hosts on and off."))
         }
@@ -181,7 +181,7 @@ pub(super) async fn submit(
     // The page with the button was the confirmation.
     let submission =
         Submission { command, by: by.to_owned(), confirmed: true, reply_to: Some(answer) };
-    match web.0.feed.mailbox.try_send(submission) {
+    match web.state.feed.mailbox.try_send(submission) {
         Ok(()) => {}
         Err(TrySendError::Closed(_)) => return Err(trouble(advice!(PAGE, "stopping"))),
         Err(TrySendError::Full(_)) => {

@@ -78,7 +78,7 @@ pub(super) async fn handle(
     // A slot is taken only once the request really has to wait, and is then kept.
     let mut slot = None;
     let has_slot = || {
-        slot = slot.take().or_else(|| web.0.waiters.try_acquire().ok());
+        slot = slot.take().or_else(|| web.state.waiters.try_acquire().ok());
         slot.is_some()
     };
     let outcome = doors.wait_for(&name, until, has_slot).await;
@@ -100,7 +100,7 @@ fn accepts_token(doors: &Doors, name: &str, given: [Option<&str>; 2]) -> bool {
 
 /// The client for which a proxy asks. A sender that has the door's token counts as a trusted proxy.
 fn visitor(web: &Web, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
-    let proxies = [&web.0.settings.proxies[..], &[peer.to_canonical()]].concat();
+    let proxies = [&web.state.settings.proxies[..], &[peer.to_canonical()]].concat();
     auth::forwarded_client(headers, peer, &proxies).unwrap_or(peer)
 }
 
@@ -134,7 +134,7 @@ fn start_anyway(
     outcome: &DoorOutcome,
     headers: &HeaderMap,
 ) -> Option<String> {
-    web.0.settings.password.as_ref()?;
+    web.state.settings.password.as_ref()?;
     let path = buttons::start_anyway(outcome.view.as_ref()?)?;
 
     // A path alone works only without a proxy, which shows this page under the name of another

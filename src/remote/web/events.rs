@@ -25,11 +25,11 @@ pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Respon
     if !web.may_read(&headers) {
         return auth::unauthorised("log in first\n");
     }
-    let Ok(slot) = web.0.followers.clone().try_acquire_owned() else {
+    let Ok(slot) = web.state.followers.clone().try_acquire_owned() else {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
     };
 
-    let mut publications = web.0.feed.published.clone();
+    let mut publications = web.state.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
     publications.mark_changed();
     let alive = KeepAlive::new().interval(KEEPALIVE_INTERVAL);

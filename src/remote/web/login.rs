@@ -27,7 +27,7 @@ struct LoginForm {
 }
 
 async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
-    match (&web.0.settings.password, web.session(&headers)) {
+    match (&web.state.settings.password, web.session(&headers)) {
         (None, _) => read_only(),
         (Some(_), Some(_)) => Redirect::to("/").into_response(),
         (Some(_), None) => form(None, "", ""),
@@ -40,7 +40,7 @@ async fn log_in(
     headers: HeaderMap,
     Form(given): Form<LoginForm>,
 ) -> Response {
-    let Some(password) = &web.0.settings.password else { return read_only() };
+    let Some(password) = &web.state.settings.password else { return read_only() };
     if !auth::is_same_origin(&headers) {
         return invalid_form();
     }

@@ -61,7 +61,7 @@ pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAcc
         MetricsFormat::Prometheus
     };
 
-    let counts = (web.0.feed.process_counters)();
+    let counts = (web.state.feed.process_counters)();
     match exposition(web.published(), counts, format) {
         Ok(text) => ([(header::CONTENT_TYPE, format.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.

@@ -100,7 +100,11 @@ fn verdict(ctx: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
 
 async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    verdict(&ctx, &web.0.health.all_faults(ctx.status()), &headline::state_sentence(ctx.status()))
+    verdict(
+        &ctx,
+        &web.state.health.all_faults(ctx.status()),
+        &headline::state_sentence(ctx.status()),
+    )
 }
 
 async fn host_or_guest(
@@ -110,24 +114,27 @@ async fn host_or_guest(
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let status = ctx.status();
-    let fine =
-        match monitor_answer(&name, &ctx.published, web.0.health.why_state_is_unknown(status)) {
-            MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
-            MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
-            MonitorAnswer::HostIsFine(host) => {
-                let why = host.why().map(|reason| format!(": {}", reason.sentence));
-                format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
-            }
-            MonitorAnswer::GuestRuns(guest) => {
-                format!("guest {} runs on {}", guest.vmid, guest.host)
-            }
-            MonitorAnswer::GuestIsOffOnPurpose(guest) => {
-                format!("guest {} is off on purpose", guest.vmid)
-            }
-            MonitorAnswer::GuestHasNoKnownFault(guest) => {
-                format!("guest {} is {}", guest.vmid, guest.status.as_str())
-            }
-        };
+    let fine = match monitor_answer(
+        &name,
+        &ctx.published,
+        web.state.health.why_state_is_unknown(status),
+    ) {
+        MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
+        MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
+        MonitorAnswer::HostIsFine(host) => {
+            let why = host.why().map(|reason| format!(": {}", reason.sentence));
+            format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
+        }
+        MonitorAnswer::GuestRuns(guest) => {
+            format!("guest {} runs on {}", guest.vmid, guest.host)
+        }
+        MonitorAnswer::GuestIsOffOnPurpose(guest) => {
+            format!("guest {} is off on purpose", guest.vmid)
+        }
+        MonitorAnswer::GuestHasNoKnownFault(guest) => {
+            format!("guest {} is {}", guest.vmid, guest.status.as_str())
+        }
+    };
 
     verdict(&ctx, &[], &fine)
 }
@@ -143,7 +150,7 @@ fn no_such_name(ctx: &PageContext<'_>, name: &str) -> Response {
 async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let status = ctx.status();
-    let faults = web.0.health.all_faults(status);
+    let faults = web.state.health.all_faults(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::state_sentence(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
 

@@ -39,7 +39,7 @@ impl<'a> PageContext<'a> {
             .policy
             .as_ref()
             .and_then(|policy| policy.zone())
-            .unwrap_or(&web.0.settings.zone)
+            .unwrap_or(&web.state.settings.zone)
             .clone();
         let local = LocalClock { now: published.status.at, zone };
         let guests = published.status.guests.iter().chain(&published.stopped);
@@ -59,7 +59,7 @@ impl<'a> PageContext<'a> {
 
     /// What is wrong beside the listed problems; `/ok` says the same.
     pub(super) fn unlisted_faults(&self) -> Vec<String> {
-        self.web.0.health.unlisted_faults(self.status())
+        self.web.state.health.unlisted_faults(self.status())
     }
 
     /// What is wrong with this host; `/ok/HOST` says the same.
@@ -77,7 +77,7 @@ impl<'a> PageContext<'a> {
 
     /// Whether the page offers actions, possibly after a login.
     pub(super) fn offers_actions(&self) -> bool {
-        self.web.0.settings.password.is_some()
+        self.web.state.settings.password.is_some()
     }
 
     /// The login link or the user's name, or a note that the page is read-only.

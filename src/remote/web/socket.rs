@@ -92,11 +92,11 @@ pub(super) async fn serve(listener: TcpListener, web: &Web) {
         match listener.accept().await {
             Ok((stream, from)) => {
                 let from = from.ip();
-                let client = if auth::trusted(&web.0.settings.proxies, from) {
+                let client = if auth::trusted(&web.state.settings.proxies, from) {
                     // A trusted proxy has many clients, so their requests are counted instead.
                     None
                 } else {
-                    let Some(client) = web.0.clients.admit(from) else { continue };
+                    let Some(client) = web.state.clients.admit(from) else { continue };
                     Some(client)
                 };
 

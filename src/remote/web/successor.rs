@@ -13,7 +13,7 @@ impl Web {
     /// From now on `successor` answers instead. Requests that are under way are finished.
     pub fn hand_over_to(&self, successor: Option<Web>) {
         // A page is replaced only once.
-        let _first = self.0.successor.set(successor);
+        let _first = self.state.successor.set(successor);
     }
 }
 
@@ -22,7 +22,7 @@ pub(super) async fn forward_to_successor(
     request: Request,
     next: Next,
 ) -> Response {
-    let mut response = match web.0.successor.get() {
+    let mut response = match web.state.successor.get() {
         None => return next.run(request).await,
         Some(None) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
         Some(Some(successor)) => TowerToHyperService::new(successor.router())

@@ -80,7 +80,8 @@ impl FromRequestParts<Web> for ApiCaller {
 
     async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ApiCaller, ApiError> {
         let refused = |advice| ApiError::new(StatusCode::UNAUTHORIZED, advice);
-        let Some(api) = web.0.api.get().filter(|api| !api.tokens.state().tokens.is_empty()) else {
+        let Some(api) = web.state.api.get().filter(|api| !api.tokens.state().tokens.is_empty())
+        else {
             return Err(refused((
                 "spot.yaml names no API token, so the API is disabled".to_owned(),
                 "add one there: `page: { tokens: { phone: { file: phone-token } } }`".to_owned(),

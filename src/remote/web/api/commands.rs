@@ -175,7 +175,7 @@ async fn execute(
 
     // The slot is taken first, so that a request that cannot wait changes nothing.
     let _slot = if wait.is_some() {
-        Some(caller.web.0.api_waiters.try_acquire().map_err(|_| ApiError::too_many_waiting())?)
+        Some(caller.web.state.api_waiters.try_acquire().map_err(|_| ApiError::too_many_waiting())?)
     } else {
         None
     };

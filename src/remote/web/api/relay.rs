@@ -25,7 +25,7 @@ pub(super) async fn control(
         return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
     }
 
-    let Ok(slot) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
+    let Ok(slot) = caller.web.state.api_waiters.clone().try_acquire_owned() else {
         return Err(ApiError::too_many_waiting());
     };
     let follower = Follower { feed: caller.api.control.feed(), caller, _slot: slot };
