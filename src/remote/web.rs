@@ -40,6 +40,7 @@ mod probe;
 mod problem_titles;
 mod problems;
 mod prose;
+mod real_time;
 mod socket;
 mod successor;
 mod under_way;
@@ -331,7 +332,7 @@ impl Web {
     /// The session of a logged-in user.
     fn session(&self, headers: &HeaderMap) -> Option<Session> {
         self.state.settings.password.as_ref()?;
-        self.logins().session(headers, auth::now())
+        self.logins().session(headers, real_time::now())
     }
 
     fn may_read(&self, headers: &HeaderMap) -> bool {
@@ -347,7 +348,7 @@ impl Web {
         let Some(password) = &self.state.settings.password else { return BearerCheck::Wrong };
         let mut bearer_attempts =
             self.state.bearer_attempts.lock().expect("no code panics while it holds the guard");
-        match bearer_attempts.check_login(password, given, from, auth::now()) {
+        match bearer_attempts.check_login(password, given, from, real_time::now()) {
             Ok(()) => BearerCheck::Accepted,
             Err(LoginRefusal::LockedOut(wait)) => BearerCheck::LockedOut(from, wait),
             Err(LoginRefusal::Wrong) => {

@@ -117,15 +117,6 @@ pub(super) fn forwarded_client(
     None
 }
 
-/// The current time for sessions and attempts.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "guessing is slowed in real time, whatever the clock of the cluster says"
-)]
-pub(super) fn now() -> Instant {
-    Instant::now()
-}
-
 /// One login.
 #[derive(Clone, Debug)]
 pub(super) struct Session {
@@ -338,7 +329,7 @@ mod tests {
 
     fn at(seconds: u64) -> Instant {
         static BEGAN: std::sync::OnceLock<Instant> = std::sync::OnceLock::new();
-        *BEGAN.get_or_init(now) + Duration::from_secs(seconds)
+        *BEGAN.get_or_init(crate::web::real_time::now) + Duration::from_secs(seconds)
     }
 
     fn headers(pairs: &[(&'static str, &str)]) -> HeaderMap {

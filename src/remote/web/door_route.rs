@@ -20,7 +20,7 @@ use spot_planner::status::DoorState;
 use super::door_page::DoorPage;
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::page::PageContext;
-use super::{PeerAddress, Web, auth, buttons};
+use super::{PeerAddress, Web, auth, buttons, real_time};
 
 /// How often the waiting page reloads. That does not trigger a turn.
 const RELOAD_SECONDS: u64 = 3;
@@ -74,7 +74,7 @@ pub(super) async fn handle(
     }
 
     doors.note_client(&name, client);
-    let until = auth::now() + wait.min(WAITS_AT_MOST);
+    let until = real_time::now() + wait.min(WAITS_AT_MOST);
     // A slot is taken only once the request really has to wait, and is then kept.
     let mut slot = None;
     let has_slot = || {

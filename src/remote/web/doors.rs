@@ -13,8 +13,8 @@ use spot_service::{DoorVisits, TaskFaults};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
-use super::auth;
 use super::probe::{self, DoorProbe};
+use super::real_time;
 
 /// The longest wait of a client.
 pub(super) const WAITS_AT_MOST: Duration = Duration::from_secs(600);
@@ -123,17 +123,17 @@ impl Doors {
         mut may_wait: impl FnMut() -> bool,
     ) -> DoorOutcome {
         let mut publications = self.published.clone();
-        let mut next_turn_request = auth::now();
+        let mut next_turn_request = real_time::now();
 
         loop {
             let published = publications.borrow_and_update().clone();
             let view = published.status.doors.iter().find(|door| door.name == name).cloned();
             let state = view.as_ref().map(|door| door.state);
 
-            let needs_turn =
-                matches!(state, None | Some(DoorState::Closed)) && auth::now() >= next_turn_request;
+            let needs_turn = matches!(state, None | Some(DoorState::Closed))
+                && real_time::now() >= next_turn_request;
             if needs_turn {
-                next_turn_request = auth::now() + MIN_TURN_INTERVAL;
+                next_turn_request = real_time::now() + MIN_TURN_INTERVAL;
             }
             self.visits.record_request(name, needs_turn);
 
@@ -142,9 +142,9 @@ impl Doors {
             let is_over = is_decided && probe_failure.is_none();
             // A failed probe is repeated soon. Anything else changes only with a new status.
             let check_again_at =
-                if probe_failure.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };
+                if probe_failure.is_some() { real_time::now() + probe::AGAIN_AFTER } else { until };
             let outcome = DoorOutcome { view, probe_failure };
-            if is_over || auth::now() >= until || !may_wait() {
+            if is_over || real_time::now() >= until || !may_wait() {
                 return outcome;
             }
 

@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
-use super::{auth, probe, socket};
+use super::{probe, real_time, socket};
 
 /// The number of connection slots that all doors share. As many again are divided among the doors
 /// and reserved, so that a busy door cannot lock out another. Each connection takes two of the 1024
@@ -222,7 +222,7 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
 
 /// Waits until the door is open and its service takes a connection.
 async fn connect_when_open(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String> {
-    let until = auth::now() + WAITS_AT_MOST;
+    let until = real_time::now() + WAITS_AT_MOST;
     loop {
         let DoorOutcome { view, probe_failure } = doors.wait_for(door, until, || true).await;
         let why = view.as_ref().and_then(|view| view.why.clone()).or(probe_failure);
@@ -241,7 +241,7 @@ async fn connect_when_open(doors: &Doors, door: &str, to: &str) -> Result<TcpStr
             }
         };
 
-        if auth::now() >= until {
+        if real_time::now() >= until {
             return Err(why);
         }
         socket::pause().await;

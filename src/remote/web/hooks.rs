@@ -19,7 +19,7 @@ use spot_backend::Secret;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::{Web, auth};
+use super::{Web, real_time};
 
 /// The size limit, enough for some hundred commits. A larger push is refused, and fetched at the
 /// regular interval.
@@ -69,7 +69,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
     let Some(pushes) = web.pushes() else {
         return (StatusCode::NOT_FOUND, "spot.yaml names no `policies.hook`\n").into_response();
     };
-    if pushes.too_many(auth::now()) {
+    if pushes.too_many(real_time::now()) {
         let sentence = "too many calls; the policies are fetched at the next regular interval\n";
         return (StatusCode::TOO_MANY_REQUESTS, sentence).into_response();
     }
@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn requests_are_counted_and_expire() {
         let pushes = PushHook::new(SECRET, Arc::default());
-        let now = auth::now();
+        let now = real_time::now();
         assert!((0..CALLS).all(|_| !pushes.too_many(now)));
         assert!(pushes.too_many(now));
         assert!(!pushes.too_many(now + WITHIN + Duration::from_secs(1)));

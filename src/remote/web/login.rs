@@ -9,7 +9,7 @@ use maud::html;
 use serde::Deserialize;
 
 use super::auth::{self, LoginRefusal};
-use super::{PeerAddress, Web, page};
+use super::{PeerAddress, Web, page, real_time};
 
 pub(super) fn routes() -> Router<Web> {
     Router::new().route("/login", get(show).post(log_in)).route("/logout", post(log_out))
@@ -45,11 +45,11 @@ async fn log_in(
         return invalid_form();
     }
 
-    let checked = web.logins().check_login(password, &given.password, from, auth::now());
+    let checked = web.logins().check_login(password, &given.password, from, real_time::now());
     let to = local_path(&given.to).unwrap_or_else(|| referring_path(&headers));
     match checked {
         Ok(()) => {
-            let cookie = web.logins().begin(&given.name, auth::now());
+            let cookie = web.logins().begin(&given.name, real_time::now());
             with_cookie(Redirect::to(to).into_response(), &cookie, &headers)
         }
         Err(refusal) => {

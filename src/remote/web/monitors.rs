@@ -20,7 +20,7 @@ use tokio::time::Instant;
 
 use super::headline::NextChange;
 use super::page::PageContext;
-use super::{ReadAccess, Web, auth, headline};
+use super::{ReadAccess, Web, headline, real_time};
 
 /// A status of this age says nothing about the present: an idle service has ten turns in that time.
 const STALE_AFTER: Duration = Duration::from_secs(300);
@@ -43,7 +43,7 @@ pub(super) struct HealthTracker(Mutex<Option<Instant>>);
 
 impl HealthTracker {
     pub(super) fn note_turn(&self) {
-        *self.last_turn() = Some(auth::now());
+        *self.last_turn() = Some(real_time::now());
     }
 
     fn last_turn(&self) -> MutexGuard<'_, Option<Instant>> {
@@ -53,7 +53,7 @@ impl HealthTracker {
     /// Why the state of all hosts is unknown: the status is stale, or the cluster was not seen.
     fn why_state_is_unknown(&self, status: &Status) -> Option<String> {
         let last_turn = *self.last_turn();
-        let age = last_turn.map(|last_turn| auth::now().saturating_duration_since(last_turn));
+        let age = last_turn.map(|last_turn| real_time::now().saturating_duration_since(last_turn));
         if let Some(age) = age
             && age > STALE_AFTER
         {

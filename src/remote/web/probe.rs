@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
-use super::auth;
+use super::real_time;
 
 /// The time limit of a probe. It can be short, because the service is in the same network.
 const WITHIN: Duration = Duration::from_secs(3);
@@ -46,7 +46,7 @@ impl DoorProbe {
             return None;
         }
 
-        if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
+        if failed.as_ref().is_none_or(|(at, _)| real_time::now() >= *at + AGAIN_AFTER) {
             let result = match &self.check {
                 DoorCheck::Port(address) => {
                     logged(KIND, door, connect(address), ok).await.map(drop)
@@ -54,7 +54,7 @@ impl DoorProbe {
                 DoorCheck::Url(url) => logged(KIND, door, get(url), ok).await,
             };
             self.answered.store(result.is_ok(), Ordering::Relaxed);
-            *failed = result.err().map(|why| (auth::now(), why));
+            *failed = result.err().map(|why| (real_time::now(), why));
         }
         failed.as_ref().map(|(_, why)| why.clone())
     }

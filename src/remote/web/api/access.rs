@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use super::Api;
 use crate::control::{ClientMessage, ServerEnvelope, ServerMessage, VERSION};
-use crate::web::{PeerAddress, Web, auth};
+use crate::web::{PeerAddress, Web, auth, real_time};
 
 /// Wrong tokens are logged this often at most, so that they cannot fill the log.
 const MIN_LOG_INTERVAL: Duration = Duration::from_secs(60);
@@ -55,7 +55,7 @@ impl ApiTokens {
 
     fn log_wrong(&self, from: IpAddr) {
         let mut state = self.state();
-        let now = auth::now();
+        let now = real_time::now();
         if state.logged.is_none_or(|at| now >= at + MIN_LOG_INTERVAL) {
             state.logged = Some(now);
             tracing::warn!("{from} gave a wrong API token");
