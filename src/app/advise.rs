@@ -59,7 +59,7 @@ pub struct AdviseArgs {
     #[arg(long, value_name = "FILE")]
     pub write: Option<Option<PathBuf>>,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 /// The circumstances of an advice, which differ between a real cluster and the demo.
@@ -310,7 +310,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     }
 
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
-    let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
+    let show = |text: String| if args.output.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;
     let Consultation { home, answers, review, verdict } =
         consult(&console, &home, args, &occasion).await?;
@@ -357,7 +357,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     }
 
     show(drawing::next_steps(&console, &next_steps))?;
-    if args.look.json {
+    if args.output.json {
         output::json(&json_report(&home, review, policy, next_steps))?;
     }
     Ok(Exit::Success)
@@ -407,7 +407,7 @@ async fn consult(
     args: &AdviseArgs,
     occasion: &Occasion,
 ) -> anyhow::Result<Consultation> {
-    let mut prompter = Prompter::new(occasion.yes || args.look.json);
+    let mut prompter = Prompter::new(occasion.yes || args.output.json);
     let asks = prompter.is_interactive() && args.policy.is_none();
     let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
     let can_save = occasion.file.is_some() && home.may_save().is_ok();

@@ -63,7 +63,7 @@ pub struct DoctorArgs {
     #[arg(long, short)]
     pub verbose: bool,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 /// The codes of the checks that the setup shows before the first test wake.
@@ -226,7 +226,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     // This comes last, because it leaves out the problems that other checks have reported.
     problems::problems(config, &mut findings).await;
 
-    if args.look.json {
+    if args.output.json {
         output::json(&DoctorReport { version: 1, checks: &findings.0 })?
     } else {
         let listing = if args.verbose { Listing::All } else { Listing::FaultsAndWarnings };

@@ -303,8 +303,9 @@ async fn offer_quorum_advice(
         return Ok(());
     }
 
-    let look = OutputArgs { json: false };
-    let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
+    let output = OutputArgs { json: false };
+    let advise =
+        QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, output };
     // The files are written, so this is no failure of the command.
     if let Err(why) = quorum::quorum(config, &advise).await {
         say(&format!("spot cannot advise on the votes now: {why:#}"));

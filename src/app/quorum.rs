@@ -55,7 +55,7 @@ pub struct QuorumArgs {
     #[arg(long, value_name = "DIR", requires = "advise")]
     pub policies: Option<PathBuf>,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 /// A request to a host that is off takes seconds to fail, and several such hosts may be tried
@@ -138,7 +138,7 @@ pub fn from_file(config: &ConfigPath, args: &QuorumArgs) -> anyhow::Result<Exit>
     if args.advise {
         advice::from_file(config, args, file)
     } else {
-        whatif::what_if(file, args.look.json)
+        whatif::what_if(file, args.output.json)
     }
 }
 
@@ -168,7 +168,7 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     let report = ctx.report(&off)?;
     let keeps = report.off.as_ref().is_none_or(|off| off.keeps);
 
-    if args.look.json {
+    if args.output.json {
         output::json(&report)?
     } else {
         output::raw(overview::draw(&Console::stdout(crate::now()), &report).as_bytes())?

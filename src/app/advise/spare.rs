@@ -14,7 +14,7 @@ pub(super) fn choose(
     args: &AdviseArgs,
     occasion: &Occasion,
 ) -> anyhow::Result<()> {
-    let mut prompter = Prompter::new(occasion.yes || args.look.json);
+    let mut prompter = Prompter::new(occasion.yes || args.output.json);
     let is_undecided = occasion.is_starter || !home.names_spare();
     let proposed = if is_undecided { votes::spare_for_ha(home) } else { None };
 

@@ -186,7 +186,7 @@ fn print_advice(
     let procedure = Procedure { conf: &input.conf, text, policy, address: None };
     let document = document(cluster, input, &advice, &procedure);
 
-    if args.look.json {
+    if args.output.json {
         output::json(&document)?
     } else {
         output::raw(draw(&Console::stdout(crate::now()), &document, &advice).as_bytes())?;

@@ -58,6 +58,6 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
         .map_err(anyhow::Error::msg)?;
     let answers = AdviseAnswers { choose, ..AdviseAnswers::default() };
     let args =
-        AdviseArgs { answers, look: OutputArgs { json: args.json }, ..AdviseArgs::default() };
+        AdviseArgs { answers, output: OutputArgs { json: args.json }, ..AdviseArgs::default() };
     give(home, &args, occasion).await
 }
