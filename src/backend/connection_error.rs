@@ -14,7 +14,7 @@ const CAUSES_AT_MOST: usize = 20;
 /// The cause in words.
 pub fn describe(error: &(dyn Error + 'static)) -> String {
     if let Some(rustls::Error::InvalidCertificate(why)) = find(error) {
-        return format!("its certificate is not accepted: it {}", certificate(why));
+        return format!("its certificate is not accepted: it {}", certificate_problem(why));
     }
 
     let mut innermost = error;
@@ -28,7 +28,7 @@ pub fn describe(error: &(dyn Error + 'static)) -> String {
 }
 
 /// What is wrong with a certificate, as the predicate of a sentence.
-pub fn certificate(why: &CertificateError) -> &'static str {
+pub fn certificate_problem(why: &CertificateError) -> &'static str {
     match why {
         CertificateError::Expired | CertificateError::ExpiredContext { .. } => "has expired",
         CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {

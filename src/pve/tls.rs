@@ -21,7 +21,7 @@ use jiff::fmt::rfc2822;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use rustls::CertificateError;
 pub use spot_backend::Secret;
-use spot_backend::connection_error::{certificate, find};
+use spot_backend::connection_error::{certificate_problem, find};
 use spot_backend::{Call, ClockOffset, Method, Reply, Transport, TransportError};
 use spot_model::HostName;
 use spot_model::upkeep::CertificateIssuer;
@@ -287,7 +287,7 @@ impl Failure {
             ));
         }
         if let Some(rustls::Error::InvalidCertificate(error)) = find::<rustls::Error>(&why) {
-            let why = certificate(error);
+            let why = certificate_problem(error);
             return TransportError::Untrusted(format!(
                 "{host} ({url}) shows a certificate that the `ca` file does not vouch for: it {why}. If {host} has got another one, its fingerprint belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));

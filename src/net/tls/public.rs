@@ -9,7 +9,7 @@ use rustls::RootCertStore;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use spot_backend::connection_error::certificate;
+use spot_backend::connection_error::certificate_problem;
 
 use super::{is_not_valid_yet, refusal};
 
@@ -59,13 +59,14 @@ impl PublicAuthorities {
             }
 
             match error {
-                rustls::Error::InvalidCertificate(why) => refused(certificate(&why)),
+                rustls::Error::InvalidCertificate(why) => refused(certificate_problem(&why)),
                 _ => refused("cannot be verified"),
             }
         })
     }
 
-    /// A name for which they vouch for `shown`. If it has several, that of `node` comes first.
+    /// A DNS name in the certificate `shown` that these CAs accept. A name that begins with `node`
+    /// is preferred, and `node` takes the place of a wildcard.
     fn name_of(
         &self,
         shown: &CertificateDer<'_>,
