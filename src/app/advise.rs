@@ -36,6 +36,7 @@ use spot_backend::RealClock;
 use spot_io::policy_source::{PolicyOrigin, read_folder};
 use spot_model::Mode;
 use spot_planner::status::Price;
+use spot_policy::Policy;
 use spot_pve::{Survey, TlsTransport};
 use spot_service::journal::Journal;
 
@@ -60,6 +61,30 @@ pub struct AdviseArgs {
     pub write: Option<Option<PathBuf>>,
     #[command(flatten)]
     pub output: OutputArgs,
+}
+
+/// What `--write` asks for.
+#[derive(PartialEq, Eq)]
+enum WriteOption<'a> {
+    Absent,
+    /// `--write` without a file.
+    UsualFile,
+    Named(&'a Path),
+}
+
+impl AdviseArgs {
+    /// Clap represents an option whose value is optional as two nested `Option`s.
+    fn write_option(&self) -> WriteOption<'_> {
+        match &self.write {
+            None => WriteOption::Absent,
+            Some(None) => WriteOption::UsualFile,
+            Some(Some(file)) => WriteOption::Named(file),
+        }
+    }
+
+    fn writing_usual_file(answers: AdviseAnswers) -> AdviseArgs {
+        AdviseArgs { answers, write: Some(None), ..AdviseArgs::default() }
+    }
 }
 
 /// The circumstances of an advice, which differ between a real cluster and the demo.
@@ -153,7 +178,7 @@ pub async fn agree(
     scope: AdviceScope,
     yes: bool,
 ) -> anyhow::Result<Agreement> {
-    let args = AdviseArgs { answers: answers.clone(), write: Some(None), ..AdviseArgs::default() };
+    let args = AdviseArgs::writing_usual_file(answers.clone());
     let (mut home, occasion) = read_home(config, config_file, &args, yes).await?;
 
     match scope {
@@ -233,10 +258,10 @@ async fn read_home(
         }
     };
 
-    let file = match &args.write {
-        Some(Some(file)) => Some(named_file(file, &revision)?),
-        Some(None) => Some(usual_file(&config.policies, &revision)?),
-        None => usual_file(&config.policies, &revision).ok(),
+    let file = match args.write_option() {
+        WriteOption::Named(file) => Some(named_file(file, &revision)?),
+        WriteOption::UsualFile => Some(usual_file(&config.policies, &revision)?),
+        WriteOption::Absent => usual_file(&config.policies, &revision).ok(),
     };
 
     let mut backend =
@@ -263,7 +288,7 @@ async fn read_home(
     };
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
 
-    let is_in_force = file == usual_file(&config.policies, &revision).ok();
+    let replaces_present_policy = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
         // A price that follows a signal has no fixed amount.
         price: if config.price_signal.is_none() { config.price.clone() } else { None },
@@ -271,7 +296,7 @@ async fn read_home(
         mode: config.mode,
         file,
         is_starter: revision.files.iter().any(|file| crate::files::is_starter_policy(&file.text)),
-        config_file: is_in_force.then(|| config_file.to_owned()),
+        config_file: replaces_present_policy.then(|| config_file.to_owned()),
         yes,
     };
     Ok((home, occasion))
@@ -280,6 +305,9 @@ async fn read_home(
 /// A callback that shows the progress of reading the cluster. Dropping it removes the display.
 pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
     let shown: RefCell<Option<Progress>> = RefCell::default();
+
+    // A display clears its line when it is dropped, so the old one must go before the new one is
+    // drawn. `replace` alone would drop it afterwards.
     move |step| match step {
         ReadingStep::Sentence(sentence) => {
             drop(shown.take());
@@ -310,16 +338,15 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     }
 
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
-    let show = |text: String| if args.output.json { Ok(()) } else { show(text) };
-    show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { home, answers, review, verdict } =
-        consult(&console, &home, args, &occasion).await?;
-    if verdict == Verdict::NotAsked {
-        show(drawing::details(&console, &home, &review))?;
-        show(
-            AdviceScreen::of(&console, &home, &review, &answers, LineNumbers::Hidden)
-                .draw(&console),
-        )?;
+    let show_unless_json = |text: String| if args.output.json { Ok(()) } else { show(text) };
+    show_unless_json(drawing::gaps(&console, &home.findings.gaps))?;
+
+    let consultation = consult(&console, &home, args, &occasion).await?;
+    let Consultation { home, answers, review, verdict } = &consultation;
+    if *verdict == Verdict::NotAsked {
+        show_unless_json(drawing::details(&console, home, review))?;
+        let screen = AdviceScreen::of(&console, home, review, answers, LineNumbers::Hidden);
+        show_unless_json(screen.draw(&console))?;
     }
 
     let mut policy = None;
@@ -327,40 +354,61 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     if let Some(proposal) = &review.advice.proposal {
         let text = proposal.text.clone();
         let notes = proposal.notes.clone();
-        let part = policy.insert(PolicyPart { text, notes, written: None, kept: None });
-        let saves = verdict.is_accepted_or(args.write.is_some());
-        match &occasion.file {
-            Some(file) if saves => {
-                let saved = save(&home, &review, &answers, &occasion, file)?;
-                show(drawing::written(&console, file, &saved, &occasion))?;
-                part.written = Some(file.clone());
-                part.kept = saved.backup;
-                if occasion.config_file.is_none() {
-                    let sentence = "If you keep your policy in git, commit and push this file.";
-                    next_steps.push(NextStep { sentence: sentence.into(), commands: Vec::new() });
-                }
-                next_steps.extend(saved.left_to_do);
-            }
-            _ if review.advice.votes.may_sleep.is_empty() => {}
-            _ => next_steps.push(step_that_saves(&answers, &occasion)),
+        let mut part = PolicyPart { text, notes, written: None, kept: None };
+
+        let mut saved = None;
+        if let Some(file) = &occasion.file
+            && verdict.is_accepted_or(args.write_option() != WriteOption::Absent)
+        {
+            let outcome = save(home, review, answers, &occasion, file)?;
+            show_unless_json(drawing::written(&console, file, &outcome, &occasion))?;
+            part.written = Some(file.clone());
+            part.kept = outcome.backup.clone();
+            saved = Some(outcome);
         }
 
-        if !answers.takes_proposal && review.advice.has_open_guests() {
-            next_steps.insert(0, step_that_proposes());
-        }
-        if verdict != Verdict::Declined {
-            next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
-            if let Some(sentence) = quorum_line::left_to_do(&answers) {
-                next_steps.push(NextStep { sentence, commands: Vec::new() });
-            }
-        }
+        policy = Some(part);
+        next_steps = steps_after_proposal(&consultation, &occasion, saved);
     }
 
-    show(drawing::next_steps(&console, &next_steps))?;
+    show_unless_json(drawing::next_steps(&console, &next_steps))?;
     if args.output.json {
+        let Consultation { home, review, .. } = consultation;
         output::json(&json_report(&home, review, policy, next_steps))?;
     }
     Ok(Exit::Success)
+}
+
+/// What is left for the owner to do, whether the proposal was `saved` or not.
+fn steps_after_proposal(
+    consultation: &Consultation,
+    occasion: &Occasion,
+    saved: Option<SavedAdvice>,
+) -> Vec<NextStep> {
+    let Consultation { home, answers, review, verdict } = consultation;
+
+    let mut steps = Vec::new();
+    if !answers.takes_proposal && review.advice.has_open_guests() {
+        steps.push(step_that_proposes());
+    }
+
+    if let Some(saved) = saved {
+        if occasion.config_file.is_none() {
+            let sentence = "If you keep your policy in git, commit and push this file.";
+            steps.push(NextStep { sentence: sentence.into(), commands: Vec::new() });
+        }
+        steps.extend(saved.left_to_do);
+    } else if !review.advice.votes.may_sleep.is_empty() {
+        steps.push(step_that_saves(answers, occasion));
+    }
+
+    if *verdict != Verdict::Declined {
+        steps.extend(report::next_steps(home, review, answers.mover, occasion.mode));
+        if let Some(sentence) = quorum_line::left_to_do(answers) {
+            steps.push(NextStep { sentence, commands: Vec::new() });
+        }
+    }
+    steps
 }
 
 fn json_report(
@@ -410,14 +458,13 @@ async fn consult(
     let mut prompter = Prompter::new(occasion.yes || args.output.json);
     let asks = prompter.is_interactive() && args.policy.is_none();
     let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
-    let can_save = occasion.file.is_some() && home.may_save().is_ok();
-    let unchangeable_policy = (!can_save).then_some(&home.policy);
     if asks {
+        let unchangeable_policy = unchangeable_policy(home, occasion);
         Interview { prompter: &mut prompter, home, answers: &mut answers, unchangeable_policy }
             .before_the_proposal()?;
     }
 
-    let mut current = match args.policy {
+    let first = match args.policy {
         None => {
             let (home, advice) = propose(home, &answers).map_err(anyhow::Error::msg)?;
             Consultation::of(home, answers, advice).await?
@@ -425,8 +472,27 @@ async fn consult(
         Some(_) => Consultation::of(home.clone(), answers, WholeAdvice::judging(home)).await?,
     };
     if !asks {
-        return Ok(current);
+        return Ok(first);
     }
+
+    revise(console, &mut prompter, home, occasion, first).await
+}
+
+/// The present policy, if the proposal cannot replace it.
+fn unchangeable_policy<'a>(home: &'a Home, occasion: &Occasion) -> Option<&'a Policy> {
+    let can_save = occasion.file.is_some() && home.may_save().is_ok();
+    (!can_save).then_some(&home.policy)
+}
+
+/// Shows the screen and applies the owner's changes, until it is accepted or declined.
+async fn revise(
+    console: &Console,
+    prompter: &mut Prompter,
+    home: &Home,
+    occasion: &Occasion,
+    mut current: Consultation,
+) -> anyhow::Result<Consultation> {
+    let unchangeable_policy = unchangeable_policy(home, occasion);
 
     let mut before_change: Option<AdviceScreen> = None;
     loop {
@@ -438,20 +504,11 @@ async fn consult(
         })?;
 
         let may_save = is_worth_saving(review, answers) && home.may_save().is_ok();
-        let question = match &occasion.file {
-            Some(file) if may_save => format!(
-                "Enter saves this as {}. Or type the number of a line to change it, d for details, \
-                 or q to quit",
-                file.display()
-            ),
-            _ => "Type the number of a line to change it, or d for details. Enter ends without \
-                  saving"
-                .to_owned(),
-        };
+        let question = question_below_screen(occasion.file.as_deref().filter(|_| may_save));
 
         let mut changed = answers.clone();
         let mut interview = Interview {
-            prompter: &mut prompter,
+            prompter: &mut *prompter,
             home: answered,
             answers: &mut changed,
             unchangeable_policy,
@@ -467,6 +524,7 @@ async fn consult(
             ScreenReply::Change(line) => {
                 before_change = Some(screen);
                 interview.change(console, &line, review)?;
+
                 match propose(home, &changed) {
                     // Until the owner has made the change, the week stays the same.
                     Ok((home, advice)) if matches!(line, ScreenLine::Quorum) => {
@@ -478,6 +536,20 @@ async fn consult(
                 }
             }
         }
+    }
+}
+
+/// `file` is where Enter would save the proposal.
+fn question_below_screen(file: Option<&Path>) -> String {
+    match file {
+        Some(file) => format!(
+            "Enter saves this as {}. Or type the number of a line to change it, d for details, or \
+             q to quit",
+            file.display()
+        ),
+        None => "Type the number of a line to change it, or d for details. Enter ends without \
+                 saving"
+            .to_owned(),
     }
 }
 
