@@ -16,15 +16,18 @@ use crate::config::Config;
 
 pub struct PresentPolicy {
     /// `None` while a standalone host is off, because nobody answers then.
-    read: Option<(Home, Occasion)>,
+    cluster: Option<(Home, Occasion)>,
 }
 
 impl PresentPolicy {
     pub async fn read(config: &Config) -> anyhow::Result<PresentPolicy> {
-        // Nothing is saved, so the place of `spot.yaml` does not matter.
-        match read_home(config, Path::new(""), &AdviseArgs::default(), false).await {
-            Ok(read) => Ok(PresentPolicy { read: Some(read) }),
-            Err(_) if config.standalone => Ok(PresentPolicy { read: None }),
+        // Nothing is saved or asked, so neither the place of `spot.yaml` nor `--yes` matters.
+        let config_file = Path::new("");
+        let yes = false;
+
+        match read_home(config, config_file, &AdviseArgs::default(), yes).await {
+            Ok(cluster) => Ok(PresentPolicy { cluster: Some(cluster) }),
+            Err(_) if config.standalone => Ok(PresentPolicy { cluster: None }),
             Err(why) => Err(why),
         }
     }
@@ -32,7 +35,7 @@ impl PresentPolicy {
     /// The hosts that cannot sleep, whatever their tier. A host that is off is not among them,
     /// although its guests cannot be read then.
     pub fn hosts_kept_on(&self) -> BTreeSet<HostName> {
-        let Some((home, _)) = &self.read else { return BTreeSet::new() };
+        let Some((home, _)) = &self.cluster else { return BTreeSet::new() };
 
         AdviceSummary::of(home, &WholeAdvice::judging(home), Mover::Spot)
             .hosts
@@ -45,34 +48,39 @@ impl PresentPolicy {
 
     /// What a new advice would improve, as a line of a menu.
     pub fn improvement(&self) -> Option<String> {
-        let (home, occasion) = self.read.as_ref()?;
-        occasion.file.as_ref()?;
+        let (home, occasion) = self.cluster.as_ref()?;
+        let can_be_saved = occasion.file.is_some();
+        if !can_be_saved {
+            return None;
+        }
+
         if home.lacks_qnetd() {
             return Some("Quorum: say where the QDevice runs".to_owned());
         }
+
         let (hosts, _) = self.proposal_that_frees_hosts()?;
-        Some(format!("Guests: see the proposal that lets {hosts} sleep"))
+        Some(format!("Guests: see the proposal that lets {} sleep", list(hosts)))
     }
 
     /// The hosts that only undecided guests keep on, as after a change of the votes, and the
     /// proposal for those guests.
-    fn proposal_that_frees_hosts(&self) -> Option<(String, WholeAdvice)> {
-        let (home, _) = self.read.as_ref()?;
+    fn proposal_that_frees_hosts(&self) -> Option<(Vec<HostName>, WholeAdvice)> {
+        let (home, _) = self.cluster.as_ref()?;
         let kept_on = self.hosts_kept_on();
         let advice = WholeAdvice::deciding_open_guests(home).ok()?;
-        let hosts = AdviceSummary::of(home, &advice, Mover::Spot).hosts;
-        let freed = list(
-            hosts
-                .iter()
-                .filter(|host| host.can_sleep && kept_on.contains(&host.name))
-                .map(|host| &host.name),
-        );
+
+        let freed: Vec<_> = AdviceSummary::of(home, &advice, Mover::Spot)
+            .hosts
+            .into_iter()
+            .filter(|host| host.can_sleep && kept_on.contains(&host.name))
+            .map(|host| host.name)
+            .collect();
         (!freed.is_empty()).then_some((freed, advice))
     }
 
     /// What it saves with the present votes, what those cost, and what a new advice would save.
     pub async fn saving(&self) -> anyhow::Result<Vec<String>> {
-        let Some((home, occasion)) = &self.read else { return Ok(Vec::new()) };
+        let Some((home, occasion)) = &self.cluster else { return Ok(Vec::new()) };
         let tariff = Tariff { price: occasion.price.clone(), ..Tariff::default() };
         let answers = Answers { tariff, ..Answers::default() };
         let review = Review::of(home, &answers, WholeAdvice::judging(home)).await?;
@@ -87,6 +95,7 @@ impl PresentPolicy {
 
         let mut lines: Vec<_> = std::iter::once(saving).chain(doubt).chain(quorum).collect();
         if let Some((hosts, advice)) = self.proposal_that_frees_hosts() {
+            let hosts = list(hosts);
             let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..answers };
             let saving = Review::of(home, &answers, advice).await?.savings.a_year;
             lines.push(format!(
