@@ -15,7 +15,7 @@ const WEEK: Duration = Duration::from_hours(7 * 24);
 const USUAL_JOB: Duration = Duration::from_mins(30);
 /// A job that runs for more than this share of the time is ignored, because it would hide every
 /// use.
-const HIDES_AT_MOST: f64 = 0.3;
+const LARGEST_SHARE_OF_TIME: f64 = 0.3;
 
 /// The runs of a job in the week after `from`, if they are the same in every week.
 pub(super) fn weekly_runs(
@@ -63,8 +63,11 @@ pub(super) fn times_of_load(
         times.extend(past_runs(&job.schedule, USUAL_JOB, history, zone));
     }
 
-    let by_hand = listed_backups(&findings.seen).filter(|task| task.guest == Some(vmid));
-    times.extend(by_hand.filter_map(|task| Some(task.started..task.ended_at?)));
+    // The task list also has the backups that no schedule explains, such as manual ones.
+    let listed = listed_backups(&findings.seen)
+        .filter(|task| task.guest == Some(vmid))
+        .filter_map(|task| Some(task.started..task.ended_at?));
+    times.extend(listed);
     times
 }
 
@@ -75,8 +78,10 @@ fn past_runs(
     zone: &TimeZone,
 ) -> Vec<Range<Timestamp>> {
     let Some(event) = CalendarEvent::parse(schedule) else { return Vec::new() };
+
+    // A shorter history counts as a week. In a few hours, a single backup would exceed the share.
     let length = history.end.duration_since(history.start).unsigned_abs();
-    let most = (length.max(WEEK).div_duration_f64(lasts) * HIDES_AT_MOST) as usize;
+    let most = (length.max(WEEK).div_duration_f64(lasts) * LARGEST_SHARE_OF_TIME) as usize;
 
     let runs: Vec<_> = event
         .runs_after(history.start - lasts, zone)

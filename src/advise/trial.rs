@@ -98,6 +98,13 @@ struct HostCause {
     block: Option<SeenBlock>,
 }
 
+/// The totals at the end of the warm-up, which are subtracted from those of the whole run.
+#[derive(Default)]
+struct WarmUpTotals {
+    tally: Tally,
+    time_in_use: Duration,
+}
+
 /// A week to be played.
 pub struct Trial {
     pub world: World,
@@ -137,15 +144,17 @@ impl Trial {
         world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
         assumed.push(format!("Migrations copy {} MB/s.", link_speed(&policy) / 1_000_000));
 
-        let lasts = longest_backup(&seen);
-        if lasts.is_none() && !backups.is_empty() {
-            assumed.push("A backup takes 20 minutes on each host.".to_owned());
-        }
-        for (job, lasts) in entries(&mut world, "backups").zip(lasts.into_iter().cycle()) {
-            job["lasts"] = format!("{}s", lasts.as_secs()).into();
+        match longest_backup(&seen) {
+            Some(lasts) => {
+                for job in items_of(&mut world, "backups") {
+                    job["lasts"] = format!("{}s", lasts.as_secs()).into();
+                }
+            }
+            None if backups.is_empty() => {}
+            None => assumed.push("A backup takes 20 minutes on each host.".to_owned()),
         }
 
-        for guest in entries(&mut world, "guests") {
+        for guest in items_of(&mut world, "guests") {
             add_habits(guest, home, &policy, from);
         }
         add_storage_servers(&mut world, home, advice);
@@ -201,23 +210,17 @@ impl Trial {
         let hosts: Vec<HostName> =
             self.world.hosts().map(|host| host.name.clone()).filter(sleeps).collect();
 
-        // The totals at the end of the warm-up, which are subtracted from those of the whole run.
-        let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
-        let noted = before.clone();
-        let note = move |simulation: &Simulation| {
-            let world = simulation.world();
-            noted.replace((world.tally(), world.time_in_use()));
-        };
-        self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(note))));
+        let warm_up = self.record_warm_up();
 
         let scenario = self.scenario(WEEK);
         let counter = Rc::new(CauseCounter::new(Box::new(progress)));
         let simulation = play(scenario, &counter).await;
 
         let world = simulation.world();
-        let (before, used_before) = before.take();
-        let from = start + WARM_UP;
+        let WarmUpTotals { tally: before, time_in_use: used_before } = warm_up.take();
         let after = world.tally();
+        let from = start + WARM_UP;
+
         let a_day =
             |count: fn(&Tally) -> u32| tenths(f64::from(count(&after) - count(&before)) / 7.0);
         let host = |name: HostName| {
@@ -243,6 +246,21 @@ impl Trial {
             missed,
             failed_backups: after.backups_failed - before.backups_failed,
         }
+    }
+
+    /// Schedules an event for the end of the warm-up, which fills in the returned totals.
+    fn record_warm_up(&mut self) -> Rc<RefCell<WarmUpTotals>> {
+        let totals = Rc::new(RefCell::new(WarmUpTotals::default()));
+
+        let recorded = Rc::clone(&totals);
+        let record = move |simulation: &Simulation| {
+            let world = simulation.world();
+            recorded
+                .replace(WarmUpTotals { tally: world.tally(), time_in_use: world.time_in_use() });
+        };
+        self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(record))));
+
+        totals
     }
 }
 
@@ -275,14 +293,15 @@ fn hours(length: Duration) -> f64 {
     tenths(length.as_secs_f64() / 3600.0)
 }
 
-fn entries<'a>(world: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut Value> {
+/// The items of the list `key` in a world file; none if it has no such list.
+fn items_of<'a>(world: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut Value> {
     world[key].as_array_mut().into_iter().flatten()
 }
 
 /// Tells the copy which guests serve its storages, and which hosts still mount them.
 fn add_storage_servers(world: &mut Value, home: &Home, advice: &WholeAdvice) {
     let mounts_to_end = advice.mounts_to_end(home);
-    for storage in entries(world, "storages") {
+    for storage in items_of(world, "storages") {
         let server = storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
         // The owner is assumed to have restricted the storage to the host of its server.
         if let Some((_, host, _)) =
@@ -391,8 +410,10 @@ fn memory_in_use(home: &Home, seen: &Observation) -> Vec<Value> {
         format!("{:.1}%", (used as f64 * 100.0 / total.max(1) as f64).min(100.0))
     };
     let guest = |(vmid, observed): (&Vmid, &spot_model::ObservedGuest)| {
-        let used =
-            observed.used_bytes.filter(|bytes| *bytes > 0).or(home.uses.get(vmid)?.memory_bytes)?;
+        // Only templates have no recorded use.
+        let usage = home.uses.get(vmid)?;
+        let used = observed.used_bytes.filter(|bytes| *bytes > 0).or(usage.memory_bytes)?;
+
         let load = json!({ "guest": vmid, "memory": share(used, observed.memory_bytes?) });
         Some(json!({ "after": "0s", "load": load }))
     };
