@@ -47,7 +47,7 @@ impl HealthTracker {
     }
 
     fn last_turn(&self) -> MutexGuard<'_, Option<Instant>> {
-        self.0.lock().expect("no code panics while it watches")
+        self.0.lock().expect("no code panics while it holds this lock")
     }
 
     /// Why the state of all hosts is unknown: the status is stale, or the cluster was not seen.
@@ -89,22 +89,26 @@ fn faults(status: &Status) -> impl Iterator<Item = &Problem> {
     status.problems.iter().filter(|problem| problem.fault)
 }
 
-/// 200 with `fine`, or 503 with a line for each fault.
-fn verdict(ctx: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
-    if faults.is_empty() {
-        return format!("{}\n", ctx.localise(fine)).into_response();
-    }
+/// 200 with one line.
+fn healthy(ctx: &PageContext<'_>, sentence: &str) -> Response {
+    format!("{}\n", ctx.localise(sentence)).into_response()
+}
+
+/// 503 with a line for each fault.
+fn unhealthy(ctx: &PageContext<'_>, faults: &[String]) -> Response {
     let lines: String = faults.iter().map(|fault| ctx.localise(fault) + "\n").collect();
     (StatusCode::SERVICE_UNAVAILABLE, lines).into_response()
 }
 
 async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    verdict(
-        &ctx,
-        &web.state.health.all_faults(ctx.status()),
-        &headline::state_sentence(ctx.status()),
-    )
+    let faults = web.state.health.all_faults(ctx.status());
+
+    if faults.is_empty() {
+        healthy(&ctx, &headline::state_sentence(ctx.status()))
+    } else {
+        unhealthy(&ctx, &faults)
+    }
 }
 
 async fn host_or_guest(
@@ -113,13 +117,10 @@ async fn host_or_guest(
     Path(name): Path<String>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    let status = ctx.status();
-    let fine = match monitor_answer(
-        &name,
-        &ctx.published,
-        web.state.health.why_state_is_unknown(status),
-    ) {
-        MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
+    let why_unknown = web.state.health.why_state_is_unknown(ctx.status());
+
+    let sentence = match monitor_answer(&name, &ctx.published, why_unknown) {
+        MonitorAnswer::Faults(faults) => return unhealthy(&ctx, &faults),
         MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
         MonitorAnswer::HostIsFine(host) => {
             let why = host.why().map(|reason| format!(": {}", reason.sentence));
@@ -136,7 +137,7 @@ async fn host_or_guest(
         }
     };
 
-    verdict(&ctx, &[], &fine)
+    healthy(&ctx, &sentence)
 }
 
 fn no_such_name(ctx: &PageContext<'_>, name: &str) -> Response {
@@ -160,6 +161,7 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         .as_ref()
         .map(|NextChange { at, description }| ctx.localise(&format!("{description} at {at:.0}")));
 
+    // If no host has a figure, the total is null. `sum` would claim 0 W.
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
 
