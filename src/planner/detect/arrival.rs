@@ -1,10 +1,20 @@
 //! Decides why a host came up, and whether it therefore gets a lease to stay on. This is decided
 //! once for each boot, as soon as the host has reported its boot time.
 //!
-//! The first that applies: the watchdog of the HA manager reset it; `spot` woke it; it was off for
-//! ten minutes or its `boot_within` at most, which is a reboot or a short interruption; the power
-//! returned after an outage; otherwise it was switched on manually, and stays on for its `lease:`.
-//! A guest that is started manually also keeps its host on.
+//! For a host that may sleep, the first of these applies:
+//!
+//! 1. It was already on when `spot` first observed it.
+//! 2. It was never off, and only its membership was interrupted.
+//! 3. The watchdog of the HA manager reset it.
+//! 4. `spot` woke it.
+//! 5. It left by itself and was off for ten minutes or its `boot_within` at most, which is a reboot
+//!    or a short interruption.
+//! 6. The power returned after an outage.
+//! 7. It came back within that same time after `spot` had powered it off.
+//! 8. It was switched on manually.
+//!
+//! In the cases 1, 7 and 8 it stays on for its `lease:`. A guest that is started manually also
+//! keeps its host on.
 
 use std::time::Duration;
 
@@ -223,29 +233,36 @@ fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Option<Arrival> {
     let record = facts.ledger.host(host);
     let Some(off) = record.off else { return Some(Arrival::Found) };
+
+    if booted + BOOT_MARGIN < off.at {
+        return Some(Arrival::NeverOff);
+    }
+    if watchdog::has_reset(facts, host, booted) {
+        return Some(Arrival::Resumed(BootCause::Watchdog));
+    }
+    if was_woken(record, off, booted) {
+        return Some(Arrival::Woken);
+    }
+
     let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
+    if left_by_itself && booted_within_reboot_time(facts, host, off, booted) {
+        return Some(Arrival::Resumed(BootCause::Reboot));
+    }
+
     let power_came_back = outage::mains_returned(facts, host)
         .into_iter()
         .chain(facts.ledger.power_back)
         .any(|back| in_same_outage(back, booted));
-
-    Some(if booted + BOOT_MARGIN < off.at {
-        Arrival::NeverOff
-    } else if watchdog::has_reset(facts, host, booted) {
-        Arrival::Resumed(BootCause::Watchdog)
-    } else if was_woken(record, off, booted) {
-        Arrival::Woken
-    } else if left_by_itself && booted_within_reboot_time(facts, host, off, booted) {
-        Arrival::Resumed(BootCause::Reboot)
-    } else if off.by == LeaveCause::OnBattery || power_came_back {
-        Arrival::Resumed(BootCause::PowerBack)
-    } else if facts.now < booted + SAME_OUTAGE_WITHIN && outage_may_be_reported(facts, off) {
+    if off.by == LeaveCause::OnBattery || power_came_back {
+        return Some(Arrival::Resumed(BootCause::PowerBack));
+    }
+    if facts.now < booted + SAME_OUTAGE_WITHIN && outage_may_be_reported(facts, off) {
         return None;
-    } else if off.by == LeaveCause::BySpot && booted_within_reboot_time(facts, host, off, booted) {
-        Arrival::SwitchedOn(BootCause::CameBack)
-    } else {
-        Arrival::SwitchedOn(BootCause::ByHand)
-    })
+    }
+
+    let came_back =
+        off.by == LeaveCause::BySpot && booted_within_reboot_time(facts, host, off, booted);
+    Some(Arrival::SwitchedOn(if came_back { BootCause::CameBack } else { BootCause::ByHand }))
 }
 
 fn booted_within_reboot_time(
@@ -276,29 +293,29 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
         .hosts()
         .iter()
         .filter(|(_, host)| host.tier == Tier::Low)
-        .any(|(witness, _)| may_report_outage(facts, witness, off))
+        .any(|(always_on, _)| may_report_outage(facts, always_on, off))
 }
 
-/// Whether the always-on host `witness` may yet show that an outage took another host `off`.
-fn may_report_outage(facts: &Facts<'_>, witness: &HostName, off: OffRecord) -> bool {
-    let record = facts.ledger.host(witness);
-    // The witness may have just booted: PVE has no uptime of a host until its first report.
+/// Whether the host `always_on` may yet show that an outage took another host `off`.
+fn may_report_outage(facts: &Facts<'_>, always_on: &HostName, off: OffRecord) -> bool {
+    let record = facts.ledger.host(always_on);
+    // It may have just booted: PVE has no uptime of a host until its first report.
     let has_no_uptime =
-        facts.seen.hosts.get(witness).is_some_and(|observed| observed.uptime_seconds.is_none());
-    if has_no_uptime && record.member && !facts.seen.is_machine(witness) {
+        facts.seen.hosts.get(always_on).is_some_and(|observed| observed.uptime_seconds.is_none());
+    if has_no_uptime && record.member && !facts.seen.is_machine(always_on) {
         return true;
     }
 
-    let Some(witness_off) = record.off else { return false };
-    // The witness may still be booting: the first host that is back finds the slower ones lost.
+    let Some(own_off) = record.off else { return false };
+    // It may still be booting: the first host that is back finds the slower ones lost.
     let was_just_missed =
         record.since.is_some_and(|missed| facts.now < missed + QUORUM_FORMS_WITHIN);
-    if witness_off.is_unwanted() && was_just_missed {
+    if own_off.is_unwanted() && was_just_missed {
         return true;
     }
 
-    // The witness is back but its boot is not judged yet, or both hosts went off together.
-    record.member || in_same_outage(witness_off.at, off.at)
+    // It is back but its boot is not judged yet, or both hosts went off together.
+    record.member || in_same_outage(own_off.at, off.at)
 }
 
 /// How long a host that was switched on manually stays on. `None` with `enforce`, or if its

@@ -53,7 +53,8 @@ impl Published {
 }
 
 impl Outlook<'_> {
-    /// [`Published::add_forecast`] for a caller that needs the outlook for other things too.
+    /// Sets `next_switch` and `next_reason` of these hosts, for a caller that already has the
+    /// outlook. Unlike [`Published::add_forecast`], it does not set `skips_window_at`.
     pub fn add_next_switches(&self, hosts: &mut [HostView], now: Timestamp) {
         for host in hosts.iter_mut().filter(|host| host.switchable()) {
             // A test wake powers the host off now, whatever its hours are.
@@ -124,8 +125,11 @@ fn is_before_end_of_door(host: &HostView, switch: &NextSwitch) -> bool {
         .any(|reason| reason.until.is_some_and(|until| *at < until))
 }
 
-/// What keeps the host on, without a break, after its main reason has ended. If guests keep it on
-/// for good, they are named instead of time that nobody has asked for.
+/// The period that keeps the host on, without a break, after its main reason has ended.
+///
+/// That may be a lease that nobody requested: the host was found on, or a guest was started
+/// manually. If guests keep the host on anyway, their period is returned instead, because the end
+/// of that lease would change nothing.
 fn next_reason(
     host: &HostView,
     hours: &HostHours,
