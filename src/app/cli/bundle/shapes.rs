@@ -17,8 +17,7 @@ use spot_story::copy::{NameKind, is_word};
 
 /// The shape of one field of a document.
 pub enum Shape {
-    /// A number or a boolean.
-    Number,
+    NumberOrBool,
     Time,
     /// A cron expression, a date, a duration, a size: digits, names of days and months, units.
     Schedule,
@@ -29,7 +28,8 @@ pub enum Shape {
     Word,
     Named(NameKind),
     List(&'static Shape),
-    Map(&'static [(&'static str, Shape)]),
+    /// An object with these keys.
+    Fields(&'static [(&'static str, Shape)]),
     /// A map from names to values of one shape.
     KeyedByName(NameKind, &'static Shape),
     /// The first shape that matches.
@@ -37,31 +37,34 @@ pub enum Shape {
 }
 
 use Shape::{
-    Condition, Either, KeyedByName, List, Map as Fields, Named, Number, Schedule, Time, Word, Zone,
+    Condition, Either, Fields, KeyedByName, List, Named, NumberOrBool, Schedule, Time, Word, Zone,
 };
 
 const HOST: Shape = Named(NameKind::Host);
-const AMOUNT: Shape = Either(&[Number, Schedule]);
+const AMOUNT: Shape = Either(&[NumberOrBool, Schedule]);
 
 const BLOCKS: Shape =
-    List(&Fields(&[("code", Word), ("host", HOST), ("guest", Number), ("until", Time)]));
+    List(&Fields(&[("code", Word), ("host", HOST), ("guest", NumberOrBool), ("until", Time)]));
 const LEASE: Shape = Fields(&[("wants", Word), ("until", Time), ("granted", Time)]);
 
 /// The output of `spot status --json`.
 pub const STATUS: Shape = Fields(&[
-    ("version", Number),
+    ("version", NumberOrBool),
     ("at", Time),
     ("mode", Word),
-    ("policy", Fields(&[("age", Number), ("taken", Time), ("committed", Time), ("reached", Time)])),
-    ("quorate", Number),
-    ("standalone", Number),
+    (
+        "policy",
+        Fields(&[("age", NumberOrBool), ("taken", Time), ("committed", Time), ("reached", Time)]),
+    ),
+    ("quorate", NumberOrBool),
+    ("standalone", NumberOrBool),
     (
         "votes",
         Fields(&[
-            ("expected", Number),
-            ("present", Number),
-            ("needed", Number),
-            ("spare", Number),
+            ("expected", NumberOrBool),
+            ("present", NumberOrBool),
+            ("needed", NumberOrBool),
+            ("spare", NumberOrBool),
             ("source", Word),
         ]),
     ),
@@ -77,16 +80,16 @@ pub const STATUS: Shape = Fields(&[
             ("reasons", List(&Fields(&[("code", Word), ("until", Time)]))),
             ("holds", BLOCKS),
             ("lease", LEASE),
-            ("guests", List(&Number)),
-            ("frozen", Number),
-            ("emptying", Number),
-            ("proving", Number),
-            ("proven", Number),
+            ("guests", List(&NumberOrBool)),
+            ("frozen", NumberOrBool),
+            ("emptying", NumberOrBool),
+            ("proving", NumberOrBool),
+            ("proven", NumberOrBool),
             ("answering", Time),
             ("ready", Time),
         ])),
     ),
-    ("undertakings", List(&Fields(&[("id", Number), ("host", HOST), ("since", Time)]))),
+    ("undertakings", List(&Fields(&[("id", NumberOrBool), ("host", HOST), ("since", Time)]))),
     ("holds", BLOCKS),
     ("problems", BLOCKS),
 ]);
@@ -105,71 +108,71 @@ pub const LEDGER: Shape = Fields(&[
                 ("ready", Time),
                 ("booted", Time),
                 ("called", Time),
-                ("woken", Number),
-                ("wanted", Number),
-                ("failed_wakes", Number),
+                ("woken", NumberOrBool),
+                ("wanted", NumberOrBool),
+                ("failed_wakes", NumberOrBool),
                 ("last_failed_wake", Time),
-                ("config_version_at_leave", Number),
+                ("config_version_at_leave", NumberOrBool),
                 ("last_failed_stop", Time),
-                ("boots", List(&Number)),
-                ("shutdowns", List(&Number)),
-                ("link_pace", Number),
-                ("estimate_errors", List(&Number)),
+                ("boots", List(&NumberOrBool)),
+                ("shutdowns", List(&NumberOrBool)),
+                ("link_pace", NumberOrBool),
+                ("estimate_errors", List(&NumberOrBool)),
             ]),
         ),
     ),
     ("leases", KeyedByName(NameKind::Host, &LEASE)),
-    ("last_undertaking", Number),
-    ("last_request", Number),
-    ("config_version", Number),
+    ("last_undertaking", NumberOrBool),
+    ("last_request", NumberOrBool),
+    ("config_version", NumberOrBool),
     ("config_changed", Time),
     ("clock_stepped", Time),
-    ("term", Number),
+    ("term", NumberOrBool),
 ]);
 
 /// A journal entry of any kind, without its sentences and users.
 pub const ENTRY: Shape = Fields(&[
-    ("seq", Number),
+    ("seq", NumberOrBool),
     ("at", Time),
     ("kind", Word),
     ("host", HOST),
-    ("guest", Number),
+    ("guest", NumberOrBool),
     (
         "entry",
         Fields(&[
             ("host", HOST),
             ("from", HOST),
             ("to", HOST),
-            ("guest", Number),
+            ("guest", NumberOrBool),
             ("kind", Word),
             ("how", Word),
             ("wants", Word),
             ("until", Time),
-            ("first_look", Number),
-            ("same_boot", Number),
-            ("uptime_seconds", Number),
-            ("boot_seconds", Number),
-            ("move_seconds", Number),
-            ("expected_seconds", Number),
-            ("took_seconds", Number),
-            ("for_seconds", Number),
-            ("seconds", Number),
-            ("bytes", Number),
-            ("beside", Number),
-            ("guests", Number),
-            ("attempts", Number),
+            ("first_look", NumberOrBool),
+            ("same_boot", NumberOrBool),
+            ("uptime_seconds", NumberOrBool),
+            ("boot_seconds", NumberOrBool),
+            ("move_seconds", NumberOrBool),
+            ("expected_seconds", NumberOrBool),
+            ("took_seconds", NumberOrBool),
+            ("for_seconds", NumberOrBool),
+            ("seconds", NumberOrBool),
+            ("bytes", NumberOrBool),
+            ("beside", NumberOrBool),
+            ("guests", NumberOrBool),
+            ("attempts", NumberOrBool),
             ("leaving", Word),
-            ("config_version", Number),
-            ("version", Number),
-            ("votes", Either(&[Number, KeyedByName(NameKind::Host, &Number)])),
-            ("cast", Number),
+            ("config_version", NumberOrBool),
+            ("version", NumberOrBool),
+            ("votes", Either(&[NumberOrBool, KeyedByName(NameKind::Host, &NumberOrBool)])),
+            ("cast", NumberOrBool),
             ("opens", Time),
             ("code", Word),
             ("clause", Word),
             ("mode", Word),
-            ("term", Number),
-            ("id", Number),
-            ("rewritten", Number),
+            ("term", NumberOrBool),
+            ("id", NumberOrBool),
+            ("rewritten", NumberOrBool),
         ]),
     ),
 ]);
@@ -244,38 +247,16 @@ impl Anonymiser {
 
         // A field with several types, such as `watts`, may be a mapping or a single number.
         let is_scalar_form = schema["type"].is_array() && !value.is_object();
-        if !is_scalar_form && let Some(keys) = schema["properties"].as_object() {
-            let given = value.as_object()?;
-            let kept: Map<String, Value> = keys
-                .iter()
-                .filter_map(|(key, schema)| {
-                    Some((
-                        key.clone(),
-                        self.filter_by_schema(schema, definitions, given.get(key)?)?,
-                    ))
-                })
-                .collect();
-
-            // An object that has lost a required field would be invalid, so it is left out
-            // entirely. That happens to a password, because the name of its credential is never
-            // kept.
-            let is_complete = schema["required"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
-            return is_complete.then_some(Value::Object(kept));
+        if !is_scalar_form && schema["properties"].is_object() {
+            return self.filter_properties(schema, definitions, value.as_object()?);
         }
 
         // The only mapping of a policy whose keys are free is `hosts`.
-        if let (Some(hosts), schema @ Value::Object(_)) =
-            (value.as_object(), &schema["additionalProperties"])
+        let host_schema = &schema["additionalProperties"];
+        if host_schema.is_object()
+            && let Some(hosts) = value.as_object()
         {
-            let kept = hosts.iter().filter_map(|(name, host)| {
-                let host = self.filter_by_schema(schema, definitions, host)?;
-                Some((self.alias(NameKind::Host, name), host))
-            });
-            return Some(Value::Object(kept.collect()));
+            return Some(self.filter_hosts(host_schema, definitions, hosts));
         }
 
         match (value, &schema["items"], schema["anyOf"].as_array()) {
@@ -296,6 +277,47 @@ impl Anonymiser {
         }
     }
 
+    /// The allowed fields of an object whose keys `schema` lists.
+    fn filter_properties(
+        &mut self,
+        schema: &Value,
+        definitions: &Value,
+        given: &Map<String, Value>,
+    ) -> Option<Value> {
+        let mut kept = Map::new();
+        for (key, field_schema) in schema["properties"].as_object()? {
+            if let Some(field) = given.get(key)
+                && let Some(field) = self.filter_by_schema(field_schema, definitions, field)
+            {
+                kept.insert(key.clone(), field);
+            }
+        }
+
+        // An object that has lost a required field would be invalid, so it is left out entirely.
+        // That happens to a password, because the name of its credential is never kept.
+        let is_complete = schema["required"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
+        is_complete.then_some(Value::Object(kept))
+    }
+
+    fn filter_hosts(
+        &mut self,
+        host_schema: &Value,
+        definitions: &Value,
+        hosts: &Map<String, Value>,
+    ) -> Value {
+        let mut kept = Map::new();
+        for (name, host) in hosts {
+            if let Some(host) = self.filter_by_schema(host_schema, definitions, host) {
+                kept.insert(self.alias(NameKind::Host, name), host);
+            }
+        }
+        Value::Object(kept)
+    }
+
     /// The allowed parts of a document; null if there are none.
     pub fn filter(&mut self, shape: &Shape, value: &Value) -> Value {
         self.filter_by_shape(shape, value).unwrap_or(Value::Null)
@@ -304,7 +326,7 @@ impl Anonymiser {
     fn filter_by_shape(&mut self, shape: &Shape, value: &Value) -> Option<Value> {
         let text = value.as_str();
         match shape {
-            Number => (value.is_number() || value.is_boolean()).then(|| value.clone()),
+            NumberOrBool => (value.is_number() || value.is_boolean()).then(|| value.clone()),
             Time => {
                 let at: Timestamp = text?.parse().ok()?;
                 Some(at.to_string().into())

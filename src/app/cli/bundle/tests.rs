@@ -72,7 +72,31 @@ fn bundle() -> (Bundle, String) {
 
 fn bundle_with(anonymiser: Anonymiser) -> (Bundle, String) {
     let at: Timestamp = "2026-11-28T10:00:00Z".parse().unwrap();
-    let moment = Moment { civil: at, monotonic: std::time::Duration::ZERO };
+    let seen = observation(Moment { civil: at, monotonic: std::time::Duration::ZERO });
+    let (ledger, entries) = replayed(journal(at), at);
+    let files = policy_files();
+    let status = status_of(&files.read().policy.unwrap(), &seen, &ledger);
+
+    let input = BundleInput {
+        files: &files,
+        seen: &seen,
+        ledger: &ledger,
+        entries: &entries,
+        status: Some(&status),
+        mode: Mode::Act,
+        here: &Here::Host("host1".into()),
+        doors: BTreeMap::new(),
+        versions: BTreeMap::from([
+            ("host1".into(), "9.2.11".into()),
+            ("secret-host".into(), "hunter2".into()),
+        ]),
+    };
+    let bundle = Bundle::new(&input, anonymiser);
+    let text = serde_json::to_string_pretty(&bundle).unwrap();
+    (bundle, text)
+}
+
+fn observation(moment: Moment) -> Observation {
     let mut seen = Observation::blank(moment);
     seen.cluster = Some("git.example.org".into());
     seen.config_version = Some(9);
@@ -104,7 +128,11 @@ fn bundle_with(anonymiser: Anonymiser) -> (Bundle, String) {
         why: "hunter2 is refused at 2001:db8::7".into(),
     });
 
-    let journal = [
+    seen
+}
+
+fn journal(at: Timestamp) -> Vec<Entry> {
+    vec![
         Entry::Started {
             version: "0.1.0".into(),
             mode: "act".into(),
@@ -171,8 +199,11 @@ fn bundle_with(anonymiser: Anonymiser) -> (Bundle, String) {
             what: "hunter2".into(),
             before_start: false,
         },
-    ];
+    ]
+}
 
+/// The ledger that results from `journal`, and its entries as they are stored.
+fn replayed(journal: Vec<Entry>, at: Timestamp) -> (Ledger, Vec<StoredEntry>) {
     let mut ledger = Ledger::default();
     let mut entries = Vec::new();
     for (seq, entry) in (1..).zip(journal) {
@@ -190,52 +221,34 @@ fn bundle_with(anonymiser: Anonymiser) -> (Bundle, String) {
         });
     }
 
+    (ledger, entries)
+}
+
+fn policy_files() -> PolicyRevision {
     let file = PolicyFile { name: "/home/ada@example.org/p.yaml".into(), text: POLICY.into() };
     let files = PolicyRevision { files: vec![file], faults: vec![], commit: "hunter2".into() };
     assert!(!files.read().refused(), "{:?}", files.read().faults);
-    let policy = files.read().policy;
+    files
+}
 
-    let plan = spot_planner::plan::plan(
-        policy.as_ref().unwrap(),
-        &seen,
-        &ledger,
-        moment,
-        &PreviousTurn::default(),
-    );
+fn status_of(policy: &Policy, seen: &Observation, ledger: &Ledger) -> Status {
+    let plan = spot_planner::plan::plan(policy, seen, ledger, seen.at, &PreviousTurn::default());
     let service_state = spot_planner::status::ServiceState {
         cluster: "git.example.org".into(),
         mode: Mode::Act,
         here: Here::Host("host1".into()),
-        policy: spot_planner::status::PolicyView::remembered(&ledger),
+        policy: spot_planner::status::PolicyView::remembered(ledger),
         price: None,
         trouble: None,
     };
-    let status = Status::of(policy.as_ref(), &seen, &ledger, &plan, &service_state);
-
-    let input = BundleInput {
-        files: &files,
-        seen: &seen,
-        ledger: &ledger,
-        entries: &entries,
-        status: Some(&status),
-        mode: Mode::Act,
-        here: &Here::Host("host1".into()),
-        doors: BTreeMap::new(),
-        versions: BTreeMap::from([
-            ("host1".into(), "9.2.11".into()),
-            ("secret-host".into(), "hunter2".into()),
-        ]),
-    };
-    let bundle = Bundle::new(&input, anonymiser);
-    let text = serde_json::to_string_pretty(&bundle).unwrap();
-    (bundle, text)
+    Status::of(Some(policy), seen, ledger, &plan, &service_state)
 }
 
 #[test]
 fn a_bundle_contains_no_planted_secret() {
     let (_, text) = bundle();
     for planted in PLANTED {
-        assert!(!text.contains(planted), "{planted} in {text}");
+        assert!(!text.contains(planted), "{planted} has leaked into {text}");
     }
 
     // What a replay needs is still there.
@@ -248,7 +261,7 @@ fn a_bundle_contains_no_planted_secret() {
         "9.2.11",
         "sat 02:30",
     ] {
-        assert!(text.contains(kept), "{kept} in {text}");
+        assert!(text.contains(kept), "{kept} is missing from {text}");
     }
 }
 
@@ -297,7 +310,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     bundle.state.with_known_boot = vec!["host1".into()];
     bundle.state.came_up = [("host1".into(), written - hours(5))].into();
     for secret in ["192.168.7.13", "ada@example.org"] {
-        assert!(!text.contains(secret), "{secret} in {text}");
+        assert!(!text.contains(secret), "{secret} has leaked into {text}");
     }
 
     let story = "home: mine.json\nbegins: Mon 07:30\nevents: [{ at: Mon 08:00, up: secret-host }]\n\
