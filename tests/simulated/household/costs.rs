@@ -11,24 +11,65 @@ use spot_story::play::CompletedTurn;
 
 use crate::periods::hours;
 
-/// The requests of a quiet turn.
-const LOOK: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
+/// The requests that every turn sends.
+const POLLED_PATHS: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
 /// Further requests in a day while nothing is in progress: rights, backup jobs, and the
 /// configuration of each guest before its host is woken or powered off.
-const BESIDE_A_DAY_AT_MOST: u64 = 20;
+const EXTRA_REQUESTS_A_DAY_AT_MOST: u64 = 20;
 
-/// Each figure of a day, with the percentage and the amount by which it may grow. Days differ in
-/// what happens in them, and the memory includes the diary and the cache of SQLite.
-const FIGURES: [(&str, u64, u64); 6] = [
-    ("resident_kib", 0, 6 * 1024),
-    ("descriptors", 0, 0),
-    ("ledger_bytes", 0, 16 * 1024),
-    ("turns", 50, 0),
-    ("requests", 50, 0),
-    ("microseconds_a_turn", 50, 0),
+/// Days differ in what happens in them, and the memory includes the diary and the cache of SQLite.
+/// So most figures may grow a little.
+const FIGURES: [Figure; 6] = [
+    Figure { name: "resident_kib", of: |day| day.resident_kib, may_grow: Growth::By(6 * 1024) },
+    Figure { name: "descriptors", of: |day| day.descriptors, may_grow: Growth::By(0) },
+    Figure { name: "ledger_bytes", of: |day| day.ledger_bytes, may_grow: Growth::By(16 * 1024) },
+    Figure { name: "turns", of: |day| day.turns, may_grow: Growth::Percent(50) },
+    Figure { name: "requests", of: |day| day.requests, may_grow: Growth::Percent(50) },
+    Figure {
+        name: "microseconds_a_turn",
+        of: |day| day.microseconds_a_turn,
+        may_grow: Growth::Percent(50),
+    },
 ];
 /// The limit of the history in the manual.
 const JOURNAL_BYTES_AT_MOST: u64 = 60_000_000;
+
+/// What was measured at the end of a day.
+struct DayCosts {
+    resident_kib: u64,
+    descriptors: u64,
+    ledger_bytes: u64,
+    turns: u64,
+    requests: u64,
+    microseconds_a_turn: u64,
+}
+
+struct Figure {
+    name: &'static str,
+    of: fn(&DayCosts) -> u64,
+    may_grow: Growth,
+}
+
+enum Growth {
+    By(u64),
+    Percent(u64),
+}
+
+impl Figure {
+    fn median(&self, days: &[DayCosts]) -> u64 {
+        let mut values: Vec<_> = days.iter().map(self.of).collect();
+        values.sort_unstable();
+        values[values.len() / 2]
+    }
+
+    /// The highest value that is accepted after an `early` one.
+    fn limit(&self, early: u64) -> u64 {
+        match self.may_grow {
+            Growth::By(amount) => early + amount,
+            Growth::Percent(percent) => early + early * percent / 100,
+        }
+    }
+}
 
 pub struct Meter {
     pub skips_turns: bool,
@@ -40,13 +81,14 @@ pub struct Meter {
 
 #[derive(Default)]
 struct Totals {
-    days: Vec<[u64; FIGURES.len()]>,
+    days: Vec<DayCosts>,
     turns_today: u64,
     requests_today: u64,
     nanoseconds_before_today: u64,
     quiet_turns: u64,
     quiet_requests: u64,
-    beside_the_look: BTreeMap<String, u64>,
+    /// The requests of idle turns other than `POLLED_PATHS`, by path.
+    extra_requests: BTreeMap<String, u64>,
 }
 
 fn number_in(file: &str, position: usize) -> u64 {
@@ -56,7 +98,8 @@ fn number_in(file: &str, position: usize) -> u64 {
 
 impl Meter {
     pub fn new(skips_turns: bool) -> Meter {
-        // A file is no memory of the process, and in this folder no commit waits for a disk.
+        // The journal is a file, so that it does not count as resident memory. In /dev/shm, its
+        // commits do not wait for a disk.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
         Meter {
             skips_turns,
@@ -79,13 +122,16 @@ impl Meter {
         let paths = self.paths.take();
         totals.turns_today += 1;
         totals.requests_today += paths.len() as u64;
+
+        // An idle turn changes nothing. It is also quiet unless it came early, for example to
+        // collect a response.
         if turn.is_quiet {
             totals.quiet_turns += 1;
             totals.quiet_requests += paths.len() as u64;
         }
         if turn.is_idle {
-            for path in paths.into_iter().filter(|path| !LOOK.contains(&path.as_str())) {
-                *totals.beside_the_look.entry(path).or_default() += 1;
+            for path in paths.into_iter().filter(|path| !POLLED_PATHS.contains(&path.as_str())) {
+                *totals.extra_requests.entry(path).or_default() += 1;
             }
         }
 
@@ -93,31 +139,32 @@ impl Meter {
             let nanoseconds = number_in("/proc/thread-self/schedstat", 0);
             let before = std::mem::replace(&mut totals.nanoseconds_before_today, nanoseconds);
             let turns = std::mem::take(&mut totals.turns_today);
-            totals.days.push([
-                number_in("/proc/self/statm", 1) * 4,
-                fs::read_dir("/proc/self/fd").map_or(0, Iterator::count) as u64,
-                serde_json::to_string(turn.store.ledger()).expect("JSON").len() as u64,
+            totals.days.push(DayCosts {
+                resident_kib: number_in("/proc/self/statm", 1) * 4,
+                descriptors: fs::read_dir("/proc/self/fd").map_or(0, Iterator::count) as u64,
+                ledger_bytes: serde_json::to_string(turn.store.ledger()).expect("JSON").len()
+                    as u64,
                 turns,
-                std::mem::take(&mut totals.requests_today),
-                (nanoseconds - before) / 1000 / turns,
-            ]);
+                requests: std::mem::take(&mut totals.requests_today),
+                microseconds_a_turn: (nanoseconds - before) / 1000 / turns,
+            });
         }
     }
 
     /// A quiet turn has three requests. One in a hundred may have a fourth.
     pub fn check_quiet_turns(&self) -> Result<(), String> {
-        let Totals { days, quiet_turns, quiet_requests, beside_the_look, .. } =
+        let Totals { days, quiet_turns, quiet_requests, extra_requests, .. } =
             &*self.totals.borrow();
-        let beside: u64 = beside_the_look.values().sum();
+        let extra: u64 = extra_requests.values().sum();
         let are_few = *quiet_turns > 0
             && quiet_requests * 100 <= quiet_turns * 301
-            && beside <= BESIDE_A_DAY_AT_MOST * days.len() as u64;
+            && extra <= EXTRA_REQUESTS_A_DAY_AT_MOST * days.len() as u64;
 
         if are_few {
             Ok(())
         } else {
             Err(format!(
-                "{quiet_turns} quiet turns sent {quiet_requests} requests: {beside_the_look:?}"
+                "{quiet_turns} quiet turns sent {quiet_requests} requests: {extra_requests:?}"
             ))
         }
     }
@@ -129,15 +176,13 @@ impl Meter {
 
         let mut figures = json!({});
         let mut grown = Vec::new();
-        for (index, (name, percent, amount)) in FIGURES.into_iter().enumerate() {
-            let [early, late] = [quarter, days.len() - quarter].map(|first| {
-                let mut values: Vec<_> =
-                    days[first..][..quarter].iter().map(|day| day[index]).collect();
-                *values.select_nth_unstable(quarter / 2).1
-            });
-            figures[name] = json!([early, late]);
-            if late > early + early * percent / 100 + amount {
-                grown.push(name);
+        for figure in &FIGURES {
+            let early = figure.median(&days[quarter..2 * quarter]);
+            let late = figure.median(&days[days.len() - quarter..]);
+
+            figures[figure.name] = json!([early, late]);
+            if late > figure.limit(early) {
+                grown.push(figure.name);
             }
         }
 
