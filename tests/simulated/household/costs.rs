@@ -91,9 +91,13 @@ struct Totals {
     extra_requests: BTreeMap<String, u64>,
 }
 
+/// The number at `position` in a file of /proc. A default would let every check of it pass.
 fn number_in(file: &str, position: usize) -> u64 {
-    let text = fs::read_to_string(file).unwrap_or_default();
-    text.split(' ').nth(position).and_then(|word| word.parse().ok()).unwrap_or(0)
+    let text = fs::read_to_string(file).unwrap_or_else(|why| panic!("cannot read {file}: {why}"));
+    text.split_whitespace()
+        .nth(position)
+        .and_then(|word| word.parse().ok())
+        .unwrap_or_else(|| panic!("{file} has no number at position {position}: {text}"))
 }
 
 impl Meter {
@@ -141,7 +145,8 @@ impl Meter {
             let turns = std::mem::take(&mut totals.turns_today);
             totals.days.push(DayCosts {
                 resident_kib: number_in("/proc/self/statm", 1) * 4,
-                descriptors: fs::read_dir("/proc/self/fd").map_or(0, Iterator::count) as u64,
+                descriptors: fs::read_dir("/proc/self/fd").expect("/proc is mounted").count()
+                    as u64,
                 ledger_bytes: serde_json::to_string(turn.store.ledger()).expect("JSON").len()
                     as u64,
                 turns,
@@ -186,7 +191,7 @@ impl Meter {
             }
         }
 
-        let bytes = fs::metadata(self.journal()).map_or(0, |file| file.len());
+        let bytes = fs::metadata(self.journal()).expect("the journal exists").len();
         figures["journal_bytes"] = json!(bytes);
         if bytes > JOURNAL_BYTES_AT_MOST {
             grown.push("journal_bytes");
