@@ -94,34 +94,49 @@ pub const STATUS: Shape = Fields(&[
     ("problems", BLOCKS),
 ]);
 
+const HOST_LEASE: Shape = Fields(&[
+    ("claim", Word),
+    ("since", Time),
+    ("until", Time),
+    ("guest", NumberOrBool),
+    ("alone", NumberOrBool),
+]);
+const FAILURE: Shape = Fields(&[("times", NumberOrBool), ("at", Time)]);
+
+/// The ledger's record of a host. `by` is a user everywhere but in `off`, where it is a cause.
+pub const HOST_RECORD: Shape = Fields(&[
+    ("member", NumberOrBool),
+    ("since", Time),
+    ("came", Time),
+    ("off", Fields(&[("at", Time), ("by", Word), ("gone", Time), ("in_order", NumberOrBool)])),
+    ("leases", List(&HOST_LEASE)),
+    ("pauses", List(&Fields(&[("since", Time), ("until", Time)]))),
+    ("answering", Time),
+    ("ready", Time),
+    ("booted", Time),
+    ("called", Time),
+    ("woken", NumberOrBool),
+    (
+        "failures",
+        Fields(&[
+            ("wake", FAILURE),
+            ("power_off", FAILURE),
+            ("drain", FAILURE),
+            ("drain_with_stops", FAILURE),
+            ("arrival", FAILURE),
+        ]),
+    ),
+    ("config_version_at_leave", NumberOrBool),
+    ("boots", List(&NumberOrBool)),
+    ("shutdowns", List(&NumberOrBool)),
+    ("link_pace", NumberOrBool),
+    ("estimate_errors", List(&NumberOrBool)),
+]);
+
 /// The ledger that results from the journal.
 pub const LEDGER: Shape = Fields(&[
-    ("last_at", Time),
-    (
-        "hosts",
-        KeyedByName(
-            NameKind::Host,
-            &Fields(&[
-                ("presence", Word),
-                ("since", Time),
-                ("answering", Time),
-                ("ready", Time),
-                ("booted", Time),
-                ("called", Time),
-                ("woken", NumberOrBool),
-                ("wanted", NumberOrBool),
-                ("failed_wakes", NumberOrBool),
-                ("last_failed_wake", Time),
-                ("config_version_at_leave", NumberOrBool),
-                ("last_failed_stop", Time),
-                ("boots", List(&NumberOrBool)),
-                ("shutdowns", List(&NumberOrBool)),
-                ("link_pace", NumberOrBool),
-                ("estimate_errors", List(&NumberOrBool)),
-            ]),
-        ),
-    ),
-    ("leases", KeyedByName(NameKind::Host, &LEASE)),
+    ("noted_at", Time),
+    ("hosts", KeyedByName(NameKind::Host, &HOST_RECORD)),
     ("last_undertaking", NumberOrBool),
     ("last_request", NumberOrBool),
     ("config_version", NumberOrBool),

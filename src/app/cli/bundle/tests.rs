@@ -6,7 +6,7 @@ use spot_model::{
     BackupJob, BackupSelection, GuestKind, Moment, ObservedGuest, ObservedHost, ObservedStorage,
     RunState, Tier,
 };
-use spot_planner::ledger::AttemptKind;
+use spot_planner::ledger::{AttemptKind, HostRecord, OffRecord};
 use spot_planner::plan::PreviousTurn;
 use spot_sim::World;
 
@@ -263,6 +263,43 @@ fn a_bundle_contains_no_planted_secret() {
     ] {
         assert!(text.contains(kept), "{kept} is missing from {text}");
     }
+}
+
+#[test]
+fn the_shapes_of_the_ledger_name_only_fields_that_it_has() {
+    // `woken` is serialised only if it is set.
+    let record = HostRecord { woken: true, ..HostRecord::default() };
+
+    for (shape, document) in
+        [(shapes::LEDGER, json!(Ledger::default())), (shapes::HOST_RECORD, json!(record))]
+    {
+        let shapes::Shape::Fields(fields) = shape else { panic!("it is an object") };
+        for (key, _) in fields {
+            assert!(document.get(*key).is_some(), "{key} is missing from {document}");
+        }
+    }
+}
+
+#[test]
+fn a_bundle_has_the_leases_and_failures_of_a_host_without_users() {
+    let (bundle, _) = bundle();
+    let host = &bundle.ledger["hosts"]["host-2"];
+
+    assert_eq!(host["failures"]["wake"]["times"], 5);
+    assert_eq!(host["leases"][0]["until"], "2026-11-28T12:00:00Z");
+    assert_eq!(host["leases"][0].get("by"), None);
+}
+
+#[test]
+fn a_bundle_says_how_a_host_went_off() {
+    let at = Timestamp::UNIX_EPOCH;
+    let off = OffRecord { at, by: LeaveCause::Vanished, gone: None, in_order: false };
+    let record = HostRecord { off: Some(off), ..HostRecord::default() };
+
+    let kept = Anonymiser::new(Naming::Anonymous).filter(&shapes::HOST_RECORD, &json!(record));
+
+    assert_eq!(kept["member"], false);
+    assert_eq!(kept["off"], json!({ "at": at, "by": "vanished", "in_order": false }));
 }
 
 #[test]
