@@ -18,6 +18,8 @@ pub enum NameKind {
     Storage,
     Rule,
     Signal,
+    /// A word with which a condition compares a signal.
+    SignalValue,
     Group,
     Backup,
     Way,

@@ -195,6 +195,10 @@ pub const ENTRY: Shape = Fields(&[
 /// Longer texts are no schedules.
 const LONGEST_SCHEDULE: usize = 48;
 
+/// Values of signals that identify nobody. A replay needs those of a UPS to recognise an outage.
+const COMMON_SIGNAL_VALUES: [&str; 7] =
+    ["battery", "on_battery", "online", "on", "off", "true", "false"];
+
 /// Which names a bundle contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Naming {
@@ -333,6 +337,26 @@ impl Anonymiser {
         Value::Object(kept)
     }
 
+    /// A condition with the name of its signal replaced. So is a word that it compares with, which
+    /// may be a name too: `presence = alice`.
+    fn filter_condition(&mut self, text: &str) -> Option<String> {
+        let condition = spot_policy::Condition::read(text).ok()?;
+        let right_side = condition.right_side();
+        let (operator, value) = right_side.split_once(' ')?;
+
+        let is_number = value.parse::<f64>().is_ok_and(f64::is_finite);
+        let value = if is_number || COMMON_SIGNAL_VALUES.contains(&value) {
+            value.to_owned()
+        } else if is_word(value) {
+            self.alias(NameKind::SignalValue, value)
+        } else {
+            return None;
+        };
+
+        let signal = self.alias(NameKind::Signal, &condition.signal);
+        Some(format!("{signal} {operator} {value}"))
+    }
+
     /// The allowed parts of a document; null if there are none.
     pub fn filter(&mut self, shape: &Shape, value: &Value) -> Value {
         self.filter_by_shape(shape, value).unwrap_or(Value::Null)
@@ -348,14 +372,7 @@ impl Anonymiser {
             }
             Schedule => text.filter(|text| is_schedule(text)).map(Into::into),
             Zone => text.filter(|name| zones::zone(name).is_some()).map(Into::into),
-            Condition => {
-                let condition = spot_policy::Condition::read(text?).ok()?;
-                let name = &condition.signal;
-                let rest = condition.right_side();
-                let value = rest.split_once(' ').map_or("", |(_, value)| value);
-                let is_allowed = is_word(value) || value.parse::<f64>().is_ok();
-                is_allowed.then(|| format!("{} {rest}", self.alias(NameKind::Signal, name)).into())
-            }
+            Condition => self.filter_condition(text?).map(Into::into),
             Word => text.filter(|text| is_word(text)).map(Into::into),
             Named(kind) => {
                 // YAML may read a name as a number.
@@ -407,6 +424,7 @@ fn invented_name(kind: NameKind, number: usize) -> String {
         NameKind::Storage => "storage",
         NameKind::Rule => "policy",
         NameKind::Signal => "signal",
+        NameKind::SignalValue => "value",
         NameKind::Group => "group",
         NameKind::Backup => "backup",
         NameKind::Way => "way",

@@ -413,3 +413,21 @@ fn replaced_names_keep_their_meaning() {
     assert_eq!(anonymiser.alias(NameKind::Tag, "NAS"), anonymiser.alias(NameKind::Tag, "nas"));
     assert_eq!(anonymiser.alias(NameKind::Tag, "spot-stay"), "spot-stay");
 }
+
+#[test]
+fn a_name_in_a_condition_is_replaced() {
+    let mut anonymiser = Anonymiser::new(Naming::Anonymous);
+    for (condition, expected) in [
+        ("presence == alice", "signal-1 = value-1"),
+        ("presence != alice", "signal-1 != value-1"),
+        ("presence = bob", "signal-1 = value-2"),
+        ("mains = battery", "signal-2 = battery"),
+        ("builds > 0.5", "signal-3 > 0.5"),
+    ] {
+        assert_eq!(anonymiser.filter(&shapes::Shape::Condition, &json!(condition)), expected);
+    }
+
+    let real =
+        Anonymiser::new(Naming::Real).filter(&shapes::Shape::Condition, &json!("presence = alice"));
+    assert_eq!(real, "presence = alice");
+}
