@@ -19,7 +19,6 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
 pub use agreement::{AcceptedAdvice, Agreement, MoveOnce};
-use anyhow::anyhow;
 use asking::{Interview, ScreenReply};
 use clap::Args;
 pub use options::AdviseAnswers;
@@ -150,6 +149,11 @@ impl Verdict {
     }
 }
 
+/// No host has responded, so the cluster could not be read.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct NoResponse(String);
+
 /// What was saved.
 struct SavedAdvice {
     /// The copy of the policy file that was replaced.
@@ -271,7 +275,7 @@ async fn read_home(
     let mut findings =
         reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading())
             .await
-            .map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
+            .map_err(|seen| NoResponse(check::why_no_answer(&seen)))?;
     config.machines.describe(&mut findings.seen);
 
     // The journal knows the boot times, and where guests belong. The advice also works without it.

@@ -11,7 +11,7 @@ use spot_messages::list;
 use spot_model::HostName;
 
 use super::review::Review;
-use super::{AdviseArgs, Occasion, quorum_line, read_home, screen};
+use super::{AdviseArgs, NoResponse, Occasion, quorum_line, read_home, screen};
 use crate::config::Config;
 
 pub struct PresentPolicy {
@@ -27,7 +27,9 @@ impl PresentPolicy {
 
         match read_home(config, config_file, &AdviseArgs::default(), yes).await {
             Ok(cluster) => Ok(PresentPolicy { cluster: Some(cluster) }),
-            Err(_) if config.standalone => Ok(PresentPolicy { cluster: None }),
+            Err(why) if config.standalone && why.is::<NoResponse>() => {
+                Ok(PresentPolicy { cluster: None })
+            }
             Err(why) => Err(why),
         }
     }
@@ -104,5 +106,35 @@ impl PresentPolicy {
             ));
         }
         Ok(lines)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn an_invalid_policy_is_not_taken_for_a_standalone_host_that_is_off() {
+        let folder = tempfile::tempdir().unwrap();
+        let policy = folder.path().join("policy.yaml");
+        fs::write(&policy, "hosts: { host1: { tier: none } }\n").unwrap();
+
+        let pin = ["AB"; 32].join(":");
+        let text = format!(
+            "hosts: {{ host1: {{ url: 'https://127.0.0.1:9', pins: ['{pin}'] }} }}\n\
+             token: {{ id: 'spot@pve!spot', env: CARGO_PKG_NAME }}\n\
+             standalone: true\nwake_only: ['127.0.0.1:9']\npolicies: '{}'\n",
+            policy.display()
+        );
+        let path = folder.path().join("spot.yaml");
+        fs::write(&path, text).unwrap();
+        let config = Config::read(path).unwrap();
+
+        let Err(error) = spot_story::block_on_local(PresentPolicy::read(&config)) else {
+            panic!("the error was ignored");
+        };
+        assert!(error.to_string().contains("policy.yaml"), "{error:#}");
     }
 }
