@@ -10,8 +10,8 @@ use spot_messages::{about, list};
 use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
 use spot_policy::Serves;
 
-use super::Agenda;
 use super::backup_runs::{later_runs, with_later_runs};
+use super::{Agenda, week};
 use crate::ledger::OffBooking;
 use crate::plan::hosts::ahead::lead_times;
 use crate::plan::{Ending, Plan, VoteOutlook};
@@ -86,10 +86,22 @@ impl Preview<'_> {
     fn vote(&self) -> Option<String> {
         let host = self.host;
         let Range { start, end } = self.times_with_vote().into_iter().next()?;
+        let when = match (self.may_state(start), self.may_state(end)) {
+            (true, true) => format!("from {start:.0} until {end:.0}"),
+            (true, false) => format!("from {start:.0}"),
+            (false, _) => "for part of that time".to_owned(),
+        };
+
         Some(format!(
-            "{host} must stay on from {start:.0} until {end:.0} anyway, because the \
-             cluster needs its vote for the quorum, unless another host takes that over"
+            "{host} must stay on {when} anyway, because the cluster needs its vote for the quorum, \
+             unless another host takes that over"
         ))
+    }
+
+    /// Beyond the forecast, a reply states only the times of its own command.
+    fn may_state(&self, time: Timestamp) -> bool {
+        let forecast_end = self.facts.now + Duration::from_hours(24) * week::DAYS;
+        time <= forecast_end || time == self.from || time == self.until
     }
 
     /// When the host is on for its vote during the booking.

@@ -1,5 +1,6 @@
 //! Bookings: `spot up --from` and `spot down --from`, and how one of them is cancelled.
 
+use std::fmt::Display;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -49,23 +50,27 @@ impl CommandContext<'_> {
     /// One sentence for each request to keep `host` off in the time of a new `booking`.
     fn overridden_times_off(&self, host: &HostName, booking: &Lease) -> Vec<Text> {
         let Some(facts) = self.facts() else { return Vec::new() };
-        let record = self.ledger.host(host);
-        let downs = record
+        let downs = self
+            .ledger
+            .host(host)
             .downs()
             .filter(|down| {
                 down_or_idle(&facts, host, down).is_some_and(|down| booking.since < down.end())
             })
-            .map(|down| describe_pause(host, down, &booking.by).to_string());
-        let booked = record
+            .map(|down| overrides(describe_pause(host, down, &booking.by)));
+
+        downs.chain(self.overridden_bookings(host, booking)).collect()
+    }
+
+    /// One sentence for each booking to keep `host` off in the time of a new `lease`.
+    pub(super) fn overridden_bookings(&self, host: &HostName, lease: &Lease) -> Vec<Text> {
+        self.ledger
+            .host(host)
             .off_bookings
             .iter()
-            .filter(|off| booking.since < off.until)
-            .filter(|off| booking.until.is_some_and(|until| off.from < until))
-            .map(|off| BookingView::off(host, off).describe());
-
-        downs
-            .chain(booked)
-            .map(|off| format!("for that time, this overrides {off}").into())
+            .filter(|off| lease.since < off.until)
+            .filter(|off| lease.until.is_some_and(|until| off.from < until))
+            .map(|off| overrides(BookingView::off(host, off).describe()))
             .collect()
     }
 
@@ -262,6 +267,10 @@ impl CommandContext<'_> {
     fn typed_beginning(&self, booking: &BookingView) -> String {
         booking.typed_beginning(self.policy.and_then(Policy::zone))
     }
+}
+
+fn overrides(time_off: impl Display) -> Text {
+    format!("for that time, this overrides {time_off}").into()
 }
 
 /// Cancels several bookings that begin in the same minute. The user may have meant only one of

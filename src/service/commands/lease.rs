@@ -217,6 +217,7 @@ impl CommandContext<'_> {
                  release {name}"
             )));
         }
+        accepted.sentences.extend(self.overridden_bookings(name, &lease));
         accepted.sentences.extend(self.pause_after_lease(name, until));
 
         let id = up_id(name, lease.guest, &lease.by);

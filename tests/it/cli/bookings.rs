@@ -181,6 +181,43 @@ policies:
 }
 
 #[test]
+fn a_booking_states_only_its_own_times_beyond_the_forecast() {
+    let world = WORLD.replace("votes: 3", "votes: 1").replace(", state: off", "");
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }";
+    let home = Home::of(&world, policy);
+    let _service = home.service();
+    let book = |host, from, length| home.run(&["down", host, "--from", from, "--for", length]).1;
+
+    // One of the two must vote. host2 is cheaper, so it does while both are booked to be off.
+    book("host3", "Tue 08:00", "10d");
+    let reply = book("host2", "Wed 08:00", "14d");
+    assert!(reply.contains("host2 must stay on from Wed 08:00 anyway"), "{reply}");
+
+    book("host3", "2027-01-12 08:00", "1d");
+    let reply = book("host2", "2027-01-10 08:00", "5d");
+    assert!(reply.contains("host2 must stay on for part of that time anyway"), "{reply}");
+}
+
+#[test]
+fn a_request_names_the_booking_that_it_overrides() {
+    let home = Home::new();
+    let _service = home.service();
+    assert_eq!(home.spot(&["down", "host2", "--from", "Tue 17:00", "--for", "6h"]).0, 0);
+    let request = |end| home.run(&["up", "host2", "--until", end, "--no-wait"]).1;
+
+    let reply = request("Tue 16:00");
+    assert!(!reply.contains("overrides"), "{reply}");
+
+    let reply = request("Tue 20:00");
+    assert!(reply.contains("for that time, this overrides the booking"), "{reply}");
+}
+
+#[test]
 fn undo_does_not_guess_between_two_bookings_with_the_same_beginning() {
     let home = Home::new();
     let _service = home.service();
