@@ -56,7 +56,11 @@ pub fn lasting_obstacle(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 /// Whether `host` is on, and may go off only if it can be woken. On battery it goes off anyway,
 /// because it would otherwise lose its power with its guests running.
 pub fn must_stay_wakeable(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.seen.is_member(host) && !outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
+    // The first reading on battery is not enough: the outage must count for the policy, too.
+    let is_on_battery = outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
+        && outage::affecting(facts, host, None).is_some();
+
+    facts.seen.is_member(host) && !is_on_battery
 }
 
 /// The block against a test wake. A test may try a wake method again that has failed.

@@ -12,6 +12,16 @@ struct Case {
 
 const CASES: &[Case] = &[
     Case {
+        story: "no-sender-does-not-count-on-battery",
+        says: &["power off host2"],
+        never_says: &["may not be powered off now"],
+    },
+    Case {
+        story: "a-backup-server-needs-the-nas",
+        says: &["a backup needs it"],
+        never_says: &["it was requested"],
+    },
+    Case {
         story: "a-host-that-is-found-on-stays-on-for-four-hours",
         says: &["host3 is on: spot found it running"],
         never_says: &["no longer needed"],

@@ -428,6 +428,8 @@ fn ensure_start_data_read(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNa
 fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static str {
     if pending.asked && !ctx.asked_for(pending.guest.vmid) {
         "PVE cannot back it up while it is hibernated"
+    } else if pending.asked && is_wanted_only_for_backups(ctx, pending.guest) {
+        "a backup needs it"
     } else if pending.asked {
         "it was requested"
     } else if ctx.needs.to_start.contains(&pending.guest.vmid) {
@@ -437,6 +439,14 @@ fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static st
     } else {
         "it was running before"
     }
+}
+
+fn is_wanted_only_for_backups(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.desired
+        .values()
+        .flat_map(|desired| &desired.reasons)
+        .filter(|reason| reason.guests == GuestScope::Only(guest.vmid))
+        .all(Reason::for_backups)
 }
 
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
