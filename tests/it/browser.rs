@@ -448,7 +448,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna asked to turn it off").await;
         says(".state", "on").await;
-        says("a.switch", "Undo").await;
+        says("a.switch", "Cancel turn-off").await;
 
         press("a.switch", "/ask/undo/host2").await;
         says("a.switch", "Turn off").await;

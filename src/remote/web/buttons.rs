@@ -98,7 +98,7 @@ impl HostAction {
             ),
             HostAction::Unfreeze => ("Unfreeze".to_owned(), "spot manages it again.".to_owned()),
             HostAction::Undo => (
-                "Undo".to_owned(),
+                "Cancel turn-off".to_owned(),
                 "The host stays on for as long as it would have before you turned it off."
                     .to_owned(),
             ),
