@@ -40,7 +40,7 @@ use spot_testkit::sample::size;
 
 const REGULAR_HOMES: u64 = 12;
 const IRREGULAR_HOMES: u64 = 8;
-const MORE_GUESTS: u64 = 90;
+const MORE_GUESTS: u64 = 300;
 const HOUSES: u64 = 4;
 const WEEKS_OF_A_HOUSE: u64 = 4;
 /// When the advice is given; the week that is lived follows at once.
