@@ -11,7 +11,7 @@ use spot_model::{LoadSample, Vmid};
 
 use super::activity::{
     BUSY_STARTING_FOR, WATCHES_FOR, is_in_use_only_by_sending, is_sending_watched, sending,
-    use_matters, use_state_from,
+    use_matters, use_state, use_state_from,
 };
 use super::facts::{Facts, Guest};
 use super::in_use::{BROUGHT_UP_AT_MOST, limit};
@@ -47,7 +47,9 @@ fn present_sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
             Some(Sending::Constant)
         }
         Some(alone) => Some(alone),
-        None => Some(Sending::Alone(facts.now)),
+        // Traffic is measured a poll later than CPU load, so an ordinary use also ends with a moment
+        // in which only its traffic still counts. That is over already, and begins nothing.
+        None => (use_state(facts, guest) == UseState::Active).then_some(Sending::Alone(facts.now)),
     }
 }
 
