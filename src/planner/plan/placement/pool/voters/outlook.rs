@@ -7,22 +7,25 @@
 mod candidate;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::HostName;
 use spot_policy::Policy;
 
 use self::candidate::{CandidateState, VoterPriority};
-use super::candidates::turns_are_safe;
+use super::candidates::{turns_are_safe, was_relieved_for_a_turn};
 use super::cost::{ReadyHost, Role};
 use crate::ledger::OnKind;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::without_starts_until;
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook};
-use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN, stays_indefinitely};
+use crate::plan::placement::pool::stay::{
+    ExpectedStay, SHORTEST_VOTE_TURN, Stay, stays_indefinitely,
+};
 use crate::reasons::cost::{costs, saves_enough};
-use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
+use crate::reasons::{Reason, paused};
 
 /// An outlook ends after this many edges of windows and leases.
 const EDGES_AT_MOST: usize = 2_000;
@@ -51,6 +54,8 @@ struct FutureVoter {
     is_voter_now: bool,
     /// It has the vote in place of a cheaper host only because it cannot go off.
     is_stuck: bool,
+    /// It is still on, but has passed its vote to a host that takes a regular turn with it.
+    is_relieved: bool,
     /// A host that was shut down manually is no candidate before this time.
     away_until: Option<Timestamp>,
     /// It has used up its `starts_a_day`, and is not woken for its vote before this time.
@@ -68,6 +73,8 @@ struct Interval<'a> {
     voters: Vec<&'a HostName>,
     /// The hosts that are on without a window or a lease.
     on_for_vote: Vec<&'a HostName>,
+    /// The hosts that were relieved when the outlook was made, and have not gone off since.
+    relieved: Vec<&'a HostName>,
 }
 
 /// A candidate in one interval, with the facts by which `vote_cost` decides.
@@ -279,6 +286,12 @@ impl VoteOutlook {
                 .filter(|(_, outlook)| outlook.is_on)
                 .map(|(host, _)| host)
                 .collect(),
+            relieved: self
+                .candidates
+                .iter()
+                .filter(|voter| voter.is_relieved)
+                .map(|voter| &voter.host)
+                .collect(),
             ..Interval::default()
         };
 
@@ -290,13 +303,13 @@ impl VoteOutlook {
     }
 
     /// The interval that begins `at` that time, and follows the one `before`.
-    fn interval(
-        &self,
+    fn interval<'a>(
+        &'a self,
         policy: &Policy,
         at: Timestamp,
         ending: Ending,
-        before: &Interval<'_>,
-    ) -> Interval<'_> {
+        before: &Interval<'a>,
+    ) -> Interval<'a> {
         let on_for_vote = self.named.iter().collect();
         let mut interval = Interval { from: at, on_for_vote, ..Interval::default() };
         if self.open_votes == 0 {
@@ -313,6 +326,7 @@ impl VoteOutlook {
                 ending,
                 was_on: before.on.contains(&host),
                 was_voter: before.voters.contains(&host),
+                was_relieved: before.relieved.contains(&host),
                 without_starts_until: *without_starts_until,
             });
         }
@@ -343,6 +357,13 @@ impl VoteOutlook {
                 interval.on_for_vote.push(&voter.host);
             }
         }
+
+        interval.relieved = before
+            .relieved
+            .iter()
+            .filter(|host| interval.on.contains(host) && !interval.voters.contains(host))
+            .copied()
+            .collect();
         interval
     }
 
@@ -394,7 +415,8 @@ fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
     let mut returned_votes = 0;
     let mut expensive_voters = Vec::new();
     for DescribedCandidate { voter, state, ready } in cheapest_first.iter_mut().rev() {
-        if ready.is_usual_voter && state.was_on && !state.was_voter && !state.is_paused() {
+        let is_back = state.was_on && !state.was_voter && !state.was_relieved;
+        if ready.is_usual_voter && is_back && !state.is_paused() {
             returned_votes += voter.votes;
         } else if !ready.is_usual_voter && state.was_voter {
             expensive_voters.push((voter.votes, ready));
@@ -415,16 +437,33 @@ impl FutureVoter {
     fn new(ctx: &PlanContext<'_>, host: &HostName, cost: u64) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
         let replaces_another = is_voter_now && !ctx.quorum_hosts.is_usual(host);
+        // A request ends a manual shutdown.
+        let is_requested = ctx.reasons(host).iter().any(Reason::commanded);
+
         FutureVoter {
             host: host.clone(),
             votes: votes_of(ctx, host),
             cost,
             is_voter_now,
             is_stuck: replaces_another && stays_indefinitely(ctx, host),
-            away_until: away_until(ctx, host),
+            is_relieved: !is_voter_now && is_relieved(ctx, host),
+            away_until: away_until(ctx, host).filter(|_| !is_requested),
             without_starts_until: without_starts_until(ctx, host),
         }
     }
+}
+
+fn is_relieved(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let quorum = &ctx.quorum_hosts;
+    if !ctx.ledger.host(host).member || !quorum.is_usual(host) {
+        return false;
+    }
+
+    quorum
+        .candidates
+        .iter()
+        .filter(|voter| quorum.keeps_on(voter) && !quorum.is_usual(voter))
+        .any(|voter| was_relieved_for_a_turn(ctx, host, Stay::foresee(ctx, voter, Duration::ZERO)))
 }
 
 /// When a host that was shut down manually can be a voter again.
@@ -464,6 +503,7 @@ policies:
             cost,
             is_voter_now: false,
             is_stuck: false,
+            is_relieved: false,
             away_until: None,
             without_starts_until: None,
         };

@@ -42,6 +42,8 @@ pub(super) struct CandidateState<'a> {
     pub ending: Ending,
     pub was_on: bool,
     pub was_voter: bool,
+    /// It has stayed on since another host took a regular turn with its vote.
+    pub was_relieved: bool,
     pub without_starts_until: Option<Timestamp>,
 }
 
