@@ -64,6 +64,12 @@ impl Machine {
         })
     }
 
+    /// The kernel reports the link of a new interface up to a second late.
+    pub fn has_link(&self, interface: &str) -> Result<bool> {
+        let links = self.list(["link", "show"])?;
+        Ok(links.iter().any(|link| link["ifname"] == interface && link["operstate"] == "UP"))
+    }
+
     fn list(&self, what: [&str; 2]) -> Result<Vec<Value>> {
         let json =
             output_of(Command::new("ip").args(["-n", &self.name, "-json", "-d"]).args(what))?;

@@ -69,6 +69,7 @@ fn doctor_names_the_right_interface(layout: Layout) -> Result<()> {
 fn raw_frames_are_enough(layout: Layout) -> Result<()> {
     let setup = Setup { host2: Host2::On, wake: UNTESTED, raw_frames: true };
     let home = Home::start(Network::new(layout)?, setup)?;
+    wait_for_link(&home)?;
 
     home.run(0, "test-wake host2")?;
     home.expect_frames(RAW_FRAMES, &[])
@@ -130,6 +131,7 @@ fn up_shows_a_failed_send(layout: Layout) -> Result<()> {
 
 fn a_test_wake_shows_a_failed_send(layout: Layout) -> Result<()> {
     let home = start(layout, Host2::On, UNTESTED)?;
+    wait_for_link(&home)?;
 
     let test_wake = Running::start(&mut home.spot("test-wake host2"));
     wait_for_request(&home, POWER_OFF)?;
@@ -151,6 +153,14 @@ fn expect_failed_send(home: Home, mut command: Running) -> Result<()> {
 
 fn start(layout: Layout, host2: Host2, wake: &'static str) -> Result<Home> {
     Home::start(Network::new(layout)?, Setup { host2, wake, raw_frames: false })
+}
+
+/// Waits until the service has seen the link of `vmbr0`. Before that, it refuses a test wake.
+fn wait_for_link(home: &Home) -> Result<()> {
+    home.wait_until("vmbr0 has a link", || home.network.sender.has_link("vmbr0"))?;
+
+    let last_poll = home.now()?;
+    home.wait_until("the service has polled again", || Ok(home.now()? > last_poll))
 }
 
 /// Waits until host2 should sleep and the sender blocks that, and then for long enough that a
