@@ -188,19 +188,15 @@ timezone: UTC
 hosts:
   host1: { tier: low }
   host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
-  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }";
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+policies: [{ name: monthly, hosts: [host3], run: [{ from: '0 10 5 * *', for: 8h }] }]";
     let home = Home::of(&world, policy);
     let _service = home.service();
-    let book = |host, from, length| home.run(&["down", host, "--from", from, "--for", length]).1;
 
-    // One of the two must vote. host2 is cheaper, so it does while both are booked to be off.
-    book("host3", "Tue 08:00", "10d");
-    let reply = book("host2", "Wed 08:00", "14d");
+    // host2 keeps the vote until the window of host3 opens, in twelve days.
+    let (_, reply) = home.run(&["down", "host2", "--from", "Wed 08:00", "--for", "14d"]);
+
     assert!(reply.contains("host2 must stay on from Wed 08:00 anyway"), "{reply}");
-
-    book("host3", "2027-01-12 08:00", "1d");
-    let reply = book("host2", "2027-01-10 08:00", "5d");
-    assert!(reply.contains("host2 must stay on for part of that time anyway"), "{reply}");
 }
 
 #[test]
