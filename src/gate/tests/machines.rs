@@ -38,6 +38,30 @@ fn a_guest_counts_as_stopped_only_if_its_own_host_says_so() {
 }
 
 #[test]
+fn in_a_dry_run_a_machine_is_woken_only_for_a_commanded_host_that_uses_it() {
+    let mut world = machine_off();
+    world.request = Request::Wake { host: host("filer"), targets: vec![], step: None };
+    world.look("filer").member = Some(false);
+    world.bounds.mode = Mode::DryRun;
+    let storage = |name: &str, on: &str| spot_model::ObservedStorage {
+        host: host(on),
+        name: name.to_owned(),
+        kind: None,
+        shared: true,
+        holds_disks: true,
+        available: false,
+        free_bytes: None,
+    };
+    world.seen.storages = vec![storage("local", "host1"), storage("tank", "host2")].into();
+
+    world.bounds.commanded = [host("host1")].into();
+    assert_eq!(world.verdict(), "rehearsal");
+
+    world.bounds.commanded = [host("host2")].into();
+    assert_eq!(world.verdict(), "cleared");
+}
+
+#[test]
 fn the_power_off_of_a_machine_delays_no_host_and_is_not_sent_twice() {
     let mut world = machine_off();
     world.under_way(Move::PowerOff(host("filer")), machine_off().request);
