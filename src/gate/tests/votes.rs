@@ -135,6 +135,23 @@ fn an_lms_qdevice_counts_only_if_no_host_is_up_outside_the_cluster() {
 }
 
 #[test]
+fn an_ffsplit_qdevice_counts_without_asking_the_hosts_that_are_off() {
+    let mut world = by_the_device();
+    world.seen.hosts.insert(host("host4"), ObservedHost::plain("host4", Some(false)));
+    world.bounds.known_off = [host("host4")].into();
+    world.each_evidence(|view| {
+        view.conf.votes.insert("host4".into(), 1);
+        let device = view.conf.device.as_mut().unwrap();
+        device.algorithm = DeviceAlgorithm::Ffsplit;
+        device.votes = Some(1);
+        view.device_votes = Some(1);
+        view.total = 4;
+    });
+
+    assert_eq!(world.verdict(), "cleared");
+}
+
+#[test]
 fn the_qdevice_counts_while_a_guest_stops_that_is_known_not_to_be_its_server() {
     let mut world = changed(by_the_device(), |w| w.bounds.qnetd_in = QnetdIn::Guest(Vmid(202)));
     world.under_way(Move::Drain(host("host2")), shut_down().request);
