@@ -57,6 +57,8 @@ enum Given {
     BackupServer,
     /// A backup job to this storage, and its next run.
     Job(&'static str, Option<u8>),
+    /// A backup job to `attic` that is due now, and runs only on this host.
+    DueJobOf(&'static str),
 }
 
 const DEAR: Given = Holds("price > 1", "2");
@@ -103,6 +105,9 @@ const CASES: &[Case] = &[
     ("archive", &[Job("attic", None)], Err(StaysOn::BackupTimeUnknown)),
     ("archive", &[Job("attic", Some(23))], Ok(())),
     ("archive", &[Job("cellar", None)], Ok(())),
+    ("archive", &[DueJobOf("archive")], Err(StaysOn::Scheduled)),
+    ("archive", &[DueJobOf("idle")], Ok(())),
+    ("archive", &[DueJobOf("idle"), BackupServer], Err(StaysOn::Scheduled)),
     ("untested", &[], Err(StaysOn::WakeUnproven)),
     ("untested", &[PausedByIdleness], Err(StaysOn::WakeUnproven)),
     ("untested", &[DownAt(11)], Ok(())),
@@ -262,6 +267,16 @@ fn arrange(
             }]);
             let answer = Ok(Answer::BackupJobs(serde_json::from_value(jobs).unwrap()));
             seen.answers.insert(Question::BackupJobs, StampedAnswer { asked: seen.at, answer });
+        }
+        DueJobOf(node) => {
+            arrange(Job("attic", Some(12)), host, policy, seen, ledger);
+
+            let jobs = json!([{
+                "id": "nightly", "storage": "attic", "schedule": "12:00", "enabled": true,
+                "next_run": at(12), "node": node,
+            }]);
+            let jobs = serde_json::from_value(jobs).unwrap();
+            ledger.write(at(11), &Entry::BackupJobs { jobs }, &[]).unwrap();
         }
     }
 }
