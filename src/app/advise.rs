@@ -508,7 +508,8 @@ async fn revise(
         })?;
 
         let may_save = is_worth_saving(review, answers) && home.may_save().is_ok();
-        let question = question_below_screen(occasion.file.as_deref().filter(|_| may_save));
+        let file_to_save = if may_save { occasion.file.as_deref() } else { None };
+        let question = question_below_screen(file_to_save);
 
         let mut changed = answers.clone();
         let mut interview = Interview {

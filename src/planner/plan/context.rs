@@ -222,6 +222,11 @@ impl<'a> PlanDraft<'a> {
         self.desired_state(host).map_or(&[], |desired| &desired.reasons)
     }
 
+    /// Whether a manual shutdown of `host` is about to end, because a person has requested the host.
+    pub fn request_ends_shutdown(&self, host: &HostName) -> bool {
+        self.reasons(host).iter().any(Reason::commanded)
+    }
+
     /// Whether `host` has a reason to be on.
     pub fn wanted(&self, host: &HostName) -> bool {
         self.desired_state(host).is_some_and(DesiredState::wanted)

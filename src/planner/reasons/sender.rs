@@ -57,10 +57,10 @@ pub fn lasting_obstacle(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 /// because it would otherwise lose its power with its guests running.
 pub fn must_stay_wakeable(facts: &Facts<'_>, host: &HostName) -> bool {
     // The first reading on battery is not enough: the outage must count for the policy, too.
-    let is_on_battery = outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
+    let is_in_outage = outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
         && outage::affecting(facts, host, None).is_some();
 
-    facts.seen.is_member(host) && !is_on_battery
+    facts.seen.is_member(host) && !is_in_outage
 }
 
 /// The block against a test wake. A test may try a wake method again that has failed.

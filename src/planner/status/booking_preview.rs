@@ -100,8 +100,7 @@ impl Preview<'_> {
 
     /// Beyond the forecast, a reply states only the times of its own command.
     fn may_state(&self, time: Timestamp) -> bool {
-        let forecast_end = self.facts.now + Duration::from_hours(24) * week::DAYS;
-        time <= forecast_end || time == self.from || time == self.until
+        time <= week::forecast_end(self.facts.now) || time == self.from || time == self.until
     }
 
     /// When the host is on for its vote during the booking.

@@ -33,6 +33,11 @@ pub const CAUSE_JOURNAL_INTERVAL: Duration = Duration::from_hours(23);
 /// A cause that took less of the week is not worth a change.
 const WORTH_A_CHANGE_SECONDS: u64 = 3600;
 
+/// The time up to which a forecast that is made `now` reaches.
+pub fn forecast_end(now: Timestamp) -> Timestamp {
+    now.checked_add(LENGTH).unwrap_or(Timestamp::MAX)
+}
+
 /// `spot history --week`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Week {
@@ -107,7 +112,7 @@ impl Week {
     pub fn of(published: &Published, times: &OnTimes, only: Option<&HostName>) -> Week {
         let status = &published.status;
         let from = status.at.checked_sub(LENGTH).unwrap_or(Timestamp::MIN);
-        let until = status.at.checked_add(LENGTH).unwrap_or(Timestamp::MAX);
+        let until = forecast_end(status.at);
 
         let outlook = Outlook::of(published, DAYS);
         let hosts: Vec<HostWeek> = status

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_messages::{Text, text};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::Published;
-use spot_planner::status::week::{DAYS, HostHours, Outlook, time_words};
+use spot_planner::status::week::{DAYS, HostHours, Outlook, forecast_end, time_words};
 
 /// The forecast after a command, and the state before it to compare with.
 pub(crate) struct CommandForecast<'a> {
@@ -128,7 +128,7 @@ impl<'a> CommandForecast<'a> {
 
     /// Whether the forecast says anything about that time.
     pub(super) fn reaches(&self, time: Timestamp) -> bool {
-        time < self.outlook.end()
+        time < forecast_end(self.now())
     }
 
     fn now(&self) -> Timestamp {

@@ -207,8 +207,7 @@ impl HostOutlook {
 
     /// Adds the pause that is in force, and the times off that are booked.
     fn add_pauses(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
-        let is_requested = ctx.reasons(host).iter().any(Reason::commanded);
-        let lasts = |pause: &ActivePause| !is_requested || pause.outlasts_wake();
+        let lasts = |pause: &ActivePause| pause.outlasts_wake() || !ctx.request_ends_shutdown(host);
 
         if let Some(pause) = pauses(ctx, host).into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());

@@ -24,8 +24,8 @@ use crate::plan::placement::pool::stay::{
     ExpectedStay, SHORTEST_VOTE_TURN, Stay, stays_indefinitely,
 };
 use crate::reasons::cost::{costs, saves_enough};
+use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
-use crate::reasons::{Reason, paused};
 
 /// An outlook ends after this many edges of windows and leases.
 const EDGES_AT_MOST: usize = 2_000;
@@ -437,8 +437,6 @@ impl FutureVoter {
     fn new(ctx: &PlanContext<'_>, host: &HostName, cost: u64) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
         let replaces_another = is_voter_now && !ctx.quorum_hosts.is_usual(host);
-        // A request ends a manual shutdown.
-        let is_requested = ctx.reasons(host).iter().any(Reason::commanded);
 
         FutureVoter {
             host: host.clone(),
@@ -447,7 +445,7 @@ impl FutureVoter {
             is_voter_now,
             is_stuck: replaces_another && stays_indefinitely(ctx, host),
             is_relieved: !is_voter_now && is_relieved(ctx, host),
-            away_until: away_until(ctx, host).filter(|_| !is_requested),
+            away_until: away_until(ctx, host),
             without_starts_until: without_starts_until(ctx, host),
         }
     }
@@ -469,9 +467,11 @@ fn is_relieved(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// When a host that was shut down manually can be a voter again.
 fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     let may_vote = votes_of(ctx, host) > 0 && ctx.ledger.host(host).hold.is_none();
-    if !may_vote || ctx.shut_down_manually(host).is_none() {
+    let stays_down = ctx.shut_down_manually(host).is_some() && !ctx.request_ends_shutdown(host);
+    if !may_vote || !stays_down {
         return None;
     }
+
     paused(ctx, host)?.until
 }
 
