@@ -10,7 +10,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::request::Migration;
-use spot_model::{GuestKind, HostName, Mac, Vmid};
+use spot_model::{GuestKind, HostName, Mac, ObservedGuest, Vmid};
 
 use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
@@ -186,6 +186,12 @@ impl GuestRecord {
     /// host.
     pub fn is_only_requested(&self) -> bool {
         matches!(self.run_origin, Some(RunOrigin::Request | RunOrigin::EndedRequest))
+    }
+
+    /// Whether it is being backed up while it is stopped. PVE starts such a VM paused, so that it
+    /// seems to run.
+    pub fn is_stopped_in_backup(&self, observed: &ObservedGuest) -> bool {
+        observed.locked_by_backup() && self.runs().is_none()
     }
 
     /// Whether it runs only for a backup, and is to be hibernated again afterwards.

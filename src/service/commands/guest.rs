@@ -90,12 +90,9 @@ impl CommandContext<'_> {
 
         let mut accepted = self.lease(host, settings, lease_request, Some(vmid))?;
         let is_stopping = self.ledger.is_stopping(vmid) && lease_request.from.is_none();
-        // PVE shows a stopped VM as running during its backup.
-        let runs_only_for_backup =
-            guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
         let runs = guest.status == RunState::Running
             && self.seen.is_member(&guest.host)
-            && !runs_only_for_backup
+            && !self.ledger.guest(vmid).is_stopped_in_backup(guest)
             && !is_stopping;
 
         if is_stopping {

@@ -101,8 +101,8 @@ pub fn ask(ctx: &PlanContext<'_>) {
 
     for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
         for guest in ctx.guests_on(&storage.host) {
-            // PVE starts a stopped VM for its backup, and reports nothing about it meanwhile.
-            if guest.locked_by_backup() && !is_running(ctx, guest) {
+            // PVE reports nothing about a stopped VM during its backup.
+            if guest.record.is_stopped_in_backup(&guest) {
                 continue;
             }
             if guest.status.may_run() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {

@@ -70,7 +70,9 @@ pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
 
 /// The host that waits for a guest which does not run, and since when.
 fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    let runs = guest.status.may_run() && ctx.seen.is_member(&guest.host);
+    let runs = guest.status.may_run()
+        && ctx.seen.is_member(&guest.host)
+        && !guest.record.is_stopped_in_backup(&guest);
     if runs || guest.preemptible() {
         return None;
     }
@@ -109,6 +111,9 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
         (format!("{host} is not ready"), text!(CAUSES, "remedy/why", host))
+    } else if guest.record.is_stopped_in_backup(&guest) {
+        let why = "it was stopped when its backup began, and that is still running".to_owned();
+        (why, text!(CAUSES, "remedy/long_backup", host = guest.host))
     } else {
         (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))
     };

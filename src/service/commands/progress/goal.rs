@@ -47,8 +47,8 @@ impl TurnSnapshot<'_> {
                 && task.kind == TaskKind::Start
                 && task.succeeded() != Some(true)
         });
-        let is_in_doubt = guest.locked_by_backup() || has_doubtful_start;
-        if is_in_doubt && self.ledger.guest(vmid).runs().is_none() {
+        let record = self.ledger.guest(vmid);
+        if record.is_stopped_in_backup(guest) || (has_doubtful_start && record.runs().is_none()) {
             return None;
         }
 

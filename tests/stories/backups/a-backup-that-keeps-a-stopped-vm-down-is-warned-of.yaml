@@ -1,0 +1,23 @@
+# host2 is woken for the backup at 02:00, and its VM stays stopped. The backup takes until 10:00.
+# PVE shows the VM as running meanwhile. The owner is warned that it has missed its window at 08:00.
+home: reference
+guests: [{ vmid: 201, kind: vm, name: films, host: host2, disks: [{ storage: nas }] }]
+backups: [{ id: nightly, schedule: "02:00", storage: nas, vmid: "201", lasts: 8h }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [201] }, otherwise: shutdown }]
+  policies:
+    - { name: days, hosts: [host2], run: [{ from: "08:00", to: "22:00" }] }
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+begins: Mon 20:00
+events: []
+ends: Tue 10:30
+expect:
+  - { from: "Mon 20:00", until: "Tue 07:55", at_most: { notices: 0 } }
+  - { at: "Tue 08:20", shown: [guest_waits], of: [201] }
+  - { warned: [guest_waits], of: [201] }
+  - { at: "Tue 10:15", running: { 201: host2 }, backed_up: [201] }
