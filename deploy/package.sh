@@ -104,6 +104,17 @@ mkdir -p "$made"
 "$spot" man --to "$made/man"
 for shell in bash zsh fish; do "$spot" completions "$shell" >"$made/spot.$shell"; done
 
+# Debian requires a changelog in its own format. It has the date of the commit, if there is one.
+version=$(sed -nE 's/^version = "(.*)"$/\1/p' Cargo.toml)
+maintainer=$(sed -nE 's/^maintainer = "(.*)"$/\1/p' Cargo.toml)
+cat >"$made/changelog" <<CHANGELOG
+spot ($version-$revision) stable; urgency=medium
+
+  * Version $version. See /usr/share/doc/spot/CHANGELOG.md for its changes.
+
+ -- $maintainer  $(git log -1 --format=%cD 2>/dev/null || date --rfc-email)
+CHANGELOG
+
 for architecture in "${architectures[@]}"; do
     target=()
     if [ "$architecture" != "$own" ]; then

@@ -2,9 +2,9 @@
 # Installs, upgrades, removes and purges the Debian package in its own Debian root, and starts its
 # service there.
 #
-# Needs root and debootstrap, systemd-container to start the service by a real systemd, and once the
-# network for the roots, which are kept in target/package-root*.tar. PACKAGE_BUILD=no uses the
-# existing program in target/dist.
+# Needs root and debootstrap, lintian to check the package, systemd-container to start the service by
+# a real systemd, and once the network for the roots, which are kept in target/package-root*.tar.
+# PACKAGE_BUILD=no uses the existing program in target/dist.
 #
 # The last line of standard output is JSON with the numbers of passed and failed checks.
 
@@ -68,6 +68,11 @@ for path in policies/qdevice/qdevice.yaml policies/local-model policies/homelab.
 done
 conffiles() { dpkg-deb --info "$first" conffiles | grep -qx /etc/default/spot; }
 claim "/etc/default/spot is a conffile" conffiles
+if command -v lintian >/dev/null; then
+    claim "lintian finds no error" lintian --fail-on error "$first"
+else
+    say "skipped: lintian is not here to check the package (apt-get install lintian)"
+fi
 
 # --- the root ------------------------------------------------------------------------------------
 
