@@ -13,12 +13,27 @@ env:
   VERSION: ${{ github.ref_name }}
 
 jobs:
+  # A wrong tag fails at once, and not after hours of tests.
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v7
+      - name: The tag is the version of the program
+        run: grep -qx "version = \"${VERSION#v}\"" Cargo.toml
+      - name: The changelog has its entry
+        run: grep -qx "## ${VERSION#v}" CHANGELOG.md
+
   test:
+    needs: version
     uses: ./.github/workflows/test.yaml
 
   # Installs, upgrades and removes the package under a real systemd, which a container cannot boot.
   package:
+    needs: version
     runs-on: ubuntu-24.04
+    timeout-minutes: 90
     permissions: { contents: read }
     steps:
       - uses: actions/checkout@v7
@@ -29,17 +44,20 @@ jobs:
       - name: Install what the test needs
         run: |
           sudo apt-get update
-          sudo apt-get install --yes debootstrap debian-archive-keyring systemd-container
+          sudo apt-get install --yes debootstrap debian-archive-keyring lintian systemd-container
           rustup update stable
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package
 
   # The suites that are too slow to run in full on each push.
   long:
+    needs: version
     strategy:
       fail-fast: false
       matrix:
         part: [stories --close, crash, storm, exhaustive, household, laws, mutants]
     runs-on: ubuntu-24.04
+    # tests/run ends each part sooner, and then still prints its summary.
+    timeout-minutes: 150
     permissions: { contents: read }
     container:
       image: docker.io/library/rust:1.95-bookworm
@@ -50,6 +68,7 @@ jobs:
 
   # Wake-up packets with VLANs, bonds and Open vSwitch. It creates network namespaces.
   networks:
+    needs: version
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions: { contents: read }
@@ -73,8 +92,6 @@ jobs:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
       - uses: actions/checkout@v7
-      - name: The tag is the version of the program
-        run: grep -qx "version = \"${VERSION#v}\"" Cargo.toml
       # On Debian 12, whose glibc PVE 8 and later have.
       - name: Debian package
         run: |
