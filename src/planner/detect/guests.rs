@@ -164,7 +164,8 @@ impl ChangeDetector<'_> {
             && !self.start_is_in_doubt(guest)
             && really_runs(&self.ledger, self.seen, guest, observed);
         // PVE starts a stopped VM for its backup, paused, and stops it again.
-        if !has_started || observed.locked_by_backup() {
+        let may_run_only_for_backup = observed.locked_by_backup() && !self.has_start_task(guest);
+        if !has_started || may_run_only_for_backup {
             return None;
         }
 
@@ -183,6 +184,19 @@ impl ChangeDetector<'_> {
             by_others: cause.counts_as_manual(),
             host: Some(observed.host.clone()),
         })
+    }
+
+    /// Whether a task has started a guest since its last known stop, and none has stopped it again.
+    /// A backup starts its VM without such a task.
+    fn has_start_task(&self, guest: Vmid) -> bool {
+        let Some(stopped) = self.ledger.guest(guest).last_event_at() else { return false };
+
+        self.tasks_of(guest, |kind| {
+            matches!(kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate)
+        })
+        .filter(|task| task.started >= stopped && task.succeeded() == Some(true))
+        .max_by_key(|task| task.started)
+        .is_some_and(|task| task.kind == TaskKind::Start)
     }
 
     /// Whether a guest that shows as stopped ran until now, and nothing known explains its stop.

@@ -13,11 +13,11 @@ policy:
   policies:
     - { name: days, hosts: [host2], run: [{ from: "08:00", to: "22:00" }] }
     - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
-begins: Mon 20:00
+begins: Mon 12:00
 events: []
 ends: Tue 10:30
 expect:
-  - { from: "Mon 20:00", until: "Tue 07:55", at_most: { notices: 0 } }
+  - { from: "Mon 12:00", until: "Tue 07:55", at_most: { notices: 0 } }
   - { at: "Tue 08:20", shown: [guest_waits], of: [201] }
   - { warned: [guest_waits], of: [201] }
   - { at: "Tue 10:15", running: { 201: host2 }, backed_up: [201] }
