@@ -27,4 +27,5 @@ expect:
   - { from: "Tue 00:45", until: "Tue 02:30", off: [host2, host3], stopped: [201, 301] }
   - { from: "Tue 02:30", until: "Tue 04:00", backed_up: [201, 202, 301] }
   - { from: "Tue 04:30", until: "Tue 16:30", off: [host2, host3] }
+  - { from: "Tue 00:45", until: "Tue 17:45", at_most: { notices: 0 } }
   - { at: "Tue 17:30", running: { "201": host2, "202": host2 }, off: [host3] }

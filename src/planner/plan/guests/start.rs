@@ -281,6 +281,7 @@ pub fn report_host_off(
     let target = guest
         .preferred_hosts()
         .iter()
+        .filter(|other| !was_stopped_instead_of_moved(ctx, guest, other))
         .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, reservations, guest, other))?;
 
     let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
@@ -294,6 +295,19 @@ pub fn report_host_off(
         if wake_failed { "does not come up".to_owned() } else { state_and_remedy(command) };
     let why = format!("it cannot move to {target} from {host}, which {is_off}");
     Some(guest_waits_block(vmid, host, why))
+}
+
+/// Whether `spot` stopped a guest with its host although `target` was on. The guest could not move
+/// there, so it is down as its rule says, and waits for nothing.
+fn was_stopped_instead_of_moved(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    target: &HostName,
+) -> bool {
+    let Some((stop, cause)) = guest.record.stopped() else { return false };
+
+    let was_ready = ctx.ledger.host(target).ready.is_some_and(|since| since <= stop.at);
+    cause.is_for_drain() && (was_ready || ctx.is_always_on(target))
 }
 
 /// Moves a stopped guest to the host where it will start.
