@@ -40,7 +40,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "shut_by_hand/lately",
-        "{host} was shut down or rebooted manually; {ends}",
+        "{host} was shut down or rebooted manually; if it stays off, {ends}",
         "to wake it now: [spot up {host}]; to keep it off for a longer repair: [spot drain {host}]",
     ),
     (
