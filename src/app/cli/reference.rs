@@ -72,8 +72,14 @@ fn section(command: &Command, explained: &mut Explained) -> String {
         }
     }
 
-    let examples = manual::examples(name);
-    out += &format!("\n```sh\n{}\n```\n", examples.join("\n"));
+    // The heading already shows the command without arguments.
+    let plain = format!("spot {name}");
+    let examples: Vec<&str> =
+        manual::examples(name).iter().copied().filter(|example| *example != plain).collect();
+    if !examples.is_empty() {
+        out += &format!("\n```sh\n{}\n```\n", examples.join("\n"));
+    }
+
     out.extend(manual::special_exit_codes(name).map(|codes| format!("\nExit code {codes}.\n")));
     out
 }

@@ -2,7 +2,7 @@
 
 use spot_yaml::reader::either;
 
-use super::keys::{FILE, Form, Key, REQUIRED};
+use super::keys::{FILE, Form, Key, REQUIRED, Section};
 
 const HEAD: &str = "# spot.yaml
 
@@ -23,11 +23,33 @@ pub fn reference() -> String {
     let mut out = HEAD.replace("RESTART_KEYS", &either(&FILE.needing_restart()));
     for section in FILE.all() {
         out += &format!("\n## {}\n\n{}\n\n", section.title, section.about);
+
+        let mut rows = rows_of(section);
+        if let Some(base) = FILE.all().into_iter().find(|base| extends(section, base)) {
+            out += &format!("It has the keys of {}, and:\n\n", link(base));
+            let explained = rows_of(base);
+            rows.retain(|row| !explained.contains(row));
+        }
+
         // A fourth column for the few defaults would leave no room for the meaning on a phone.
         out += "| key | value | meaning |\n|---|---|---|\n";
-        out.extend(section.keys.iter().map(row));
+        out.extend(rows);
     }
     out
+}
+
+/// Whether `section` has all keys of `base` with the same meaning, and further ones.
+fn extends(section: &Section, base: &Section) -> bool {
+    let rows = rows_of(section);
+    section.keys.len() > base.keys.len() && rows_of(base).iter().all(|row| rows.contains(row))
+}
+
+fn rows_of(section: &Section) -> Vec<String> {
+    section.keys.iter().map(row).collect()
+}
+
+fn link(section: &Section) -> String {
+    format!("[{}](#{})", section.title, section.anchor())
 }
 
 fn row(key: &Key) -> String {
@@ -45,7 +67,7 @@ fn described(form: &Form) -> String {
         Form::Duration => "duration".to_owned(),
         Form::Flag => "`true` or `false`".to_owned(),
         Form::Words(words) => either(words),
-        Form::Keys(section) => format!("[{}](#{})", section.title, section.anchor()),
+        Form::Keys(section) => link(section),
         Form::List(item) => format!("list: {}", described(item)),
         Form::OneOrMore(item) => format!("one or more: {}", described(item)),
         Form::Named(each) => format!("by name: {}", described(each)),
