@@ -32,11 +32,6 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("remedy/in_state", "resume or stop guest {vmid}", ""),
-    (
-        "remedy/long_backup",
-        "spot starts it when the backup has ended; to have it sooner, stop that task on {host}",
-        "",
-    ),
     ("remedy/needed", "stop guest {user}, or run guest {vmid} on a host that is always on", ""),
     (
         "remedy/or_shutdown",

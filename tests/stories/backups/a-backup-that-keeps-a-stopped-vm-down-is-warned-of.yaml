@@ -17,7 +17,7 @@ begins: Mon 12:00
 events: []
 ends: Tue 10:30
 expect:
-  - { from: "Mon 12:00", until: "Tue 07:55", at_most: { notices: 0 } }
-  - { at: "Tue 08:20", shown: [guest_waits], of: [201] }
+  - { from: "Mon 23:00", until: "Tue 07:55", at_most: { notices: 0 } }
+  - { at: "Tue 08:20", shown: [guest_locked], of: [201] }
   - { warned: [guest_waits], of: [201] }
   - { at: "Tue 10:15", running: { 201: host2 }, backed_up: [201] }

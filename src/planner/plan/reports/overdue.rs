@@ -9,7 +9,7 @@ use spot_messages::text;
 use spot_model::{HostName, Vmid};
 
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::rules::{guest_waits_block, recent_failure};
+use crate::plan::constraints::rules::{guest_waits_block, recent_failure, unlocked};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
 
@@ -96,6 +96,12 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         return None;
     }
 
+    // No start is planned for a VM that seems to run, so no other stage names its lock.
+    if guest.record.is_stopped_in_backup(&guest) {
+        let blocker = unlocked(ctx, guest, guest.lock.as_deref()).err()?;
+        return blocker.blocked().cloned();
+    }
+
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
     let stopped = guest.record.last_event_at().max(opened)?;
     let ready = ctx.ledger.host(&host).ready;
@@ -111,9 +117,6 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
         (format!("{host} is not ready"), text!(CAUSES, "remedy/why", host))
-    } else if guest.record.is_stopped_in_backup(&guest) {
-        let why = "it was stopped when its backup began, and that is still running".to_owned();
-        (why, text!(CAUSES, "remedy/long_backup", host = guest.host))
     } else {
         (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))
     };
