@@ -278,13 +278,15 @@ pub fn report_host_off(
     if guest.pinned() {
         return None;
     }
+
+    let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
+    let may_sleep_here = is_in_rule && guest.may_sleep_with_host();
     let target = guest
         .preferred_hosts()
         .iter()
-        .filter(|other| !was_stopped_instead_of_moved(ctx, guest, other))
+        .filter(|other| !(may_sleep_here && was_stopped_instead_of_moved(ctx, guest, other)))
         .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, reservations, guest, other))?;
 
-    let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     let command = if is_in_rule {
         phrase!(CAUSES, "remedy/up_guest", vmid)
     } else {
