@@ -1,5 +1,5 @@
 # host2 boots for its window. PVE starts the VM, and seconds later repeats the missed backup.
-# The VM runs during those two hours, so nobody is warned that it waits.
+# The VM runs during those two hours, so it is not reported as waiting.
 home: reference
 guests: [{ vmid: 201, kind: vm, name: films, host: host2, onboot: true, disks: [{ storage: nas }] }]
 backups: [{ id: nightly, schedule: "02:00", storage: nas, vmid: "201", lasts: 2h, repeat-missed: 1 }]

@@ -37,7 +37,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
             if under_way.contains(&guest.vmid) {
                 block_if_retried(ctx, guest)
             } else if ctx.should_run(guest) {
-                block_if_overdue(ctx, guest)
+                block_if_backed_up(ctx, guest).or_else(|| block_if_overdue(ctx, guest))
             } else {
                 None
             }
@@ -52,6 +52,19 @@ fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     let why = format!("its last request failed{because}; spot is trying again");
     Some(guest_waits_block(guest.vmid, &guest.host, why))
+}
+
+/// A stopped VM seems to run during its backup. No start is planned for it, so no other stage says
+/// what it waits for.
+fn block_if_backed_up(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let seems_to_run = guest.status.may_run() && ctx.seen.is_member(&guest.host);
+    if !seems_to_run || !guest.record.is_stopped_in_backup(&guest) {
+        return None;
+    }
+    host_that_wants(ctx, guest)?;
+
+    let blocker = unlocked(ctx, guest, guest.lock.as_deref()).err()?;
+    blocker.blocked().cloned()
 }
 
 /// Every guest that should run now and does not, whatever the cause, with the host that wants it.
@@ -70,9 +83,7 @@ pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
 
 /// The host that waits for a guest which does not run, and since when.
 fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    let runs = guest.status.may_run()
-        && ctx.seen.is_member(&guest.host)
-        && !guest.record.is_stopped_in_backup(&guest);
+    let runs = guest.status.may_run() && ctx.seen.is_member(&guest.host);
     if runs || guest.preemptible() {
         return None;
     }
@@ -94,12 +105,6 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     let (host, since) = awaited_on(ctx, guest)?;
     if ctx.seen.is_absent(&host) && ctx.policy.quiet_now(&host, ctx.now).is_some() {
         return None;
-    }
-
-    // No start is planned for a VM that seems to run, so no other stage names its lock.
-    if guest.record.is_stopped_in_backup(&guest) {
-        let blocker = unlocked(ctx, guest, guest.lock.as_deref()).err()?;
-        return blocker.blocked().cloned();
     }
 
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);

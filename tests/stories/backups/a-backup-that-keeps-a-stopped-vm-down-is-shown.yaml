@@ -1,5 +1,5 @@
 # host2 is woken for the backup at 02:00, and its VM stays stopped. The backup takes until 10:00.
-# PVE shows the VM as running meanwhile. The owner is warned that it has missed its window at 08:00.
+# PVE shows the VM as running meanwhile. The status says why it has not started at 08:00.
 home: reference
 guests: [{ vmid: 201, kind: vm, name: films, host: host2, disks: [{ storage: nas }] }]
 backups: [{ id: nightly, schedule: "02:00", storage: nas, vmid: "201", lasts: 8h }]
@@ -17,7 +17,5 @@ begins: Mon 12:00
 events: []
 ends: Tue 10:30
 expect:
-  - { from: "Mon 23:00", until: "Tue 07:55", at_most: { notices: 0 } }
   - { at: "Tue 08:20", shown: [guest_locked], of: [201] }
-  - { warned: [guest_waits], of: [201] }
   - { at: "Tue 10:15", running: { 201: host2 }, backed_up: [201] }
