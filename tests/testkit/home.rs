@@ -374,6 +374,8 @@ struct Turns {
     calls: usize,
     quiet_calls: Vec<usize>,
     count: usize,
+    /// When the last turn began, by the monotonic clock.
+    began: Duration,
     unrest: Vec<String>,
     status: Option<Status>,
     /// When something last changed or a request was sent.
@@ -701,6 +703,10 @@ impl Hooks for Recorder {
 
     fn before_turn(&self, simulation: &Simulation, submissions: &[Submission]) {
         self.turns.borrow_mut().calls = 0;
+
+        let now = simulation.clock.now().monotonic;
+        let last_turn = std::mem::replace(&mut self.turns.borrow_mut().began, now);
+        self.watch.waited(now.saturating_sub(last_turn));
 
         submissions.iter().for_each(|submission| self.watch.asked(&submission.command));
         if submissions

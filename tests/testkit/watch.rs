@@ -8,6 +8,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, OpenFlags};
@@ -42,8 +43,8 @@ pub struct Watch {
 struct Own {
     /// The ways whose plugs it has switched off.
     cut_plugs: BTreeSet<String>,
-    /// Hosts with a valid lease or a manual start, by the last status.
-    needed: BTreeSet<HostName>,
+    /// Hosts with a valid lease or a manual start by the last status, and the time that is left of it.
+    needed: BTreeMap<HostName, Duration>,
     /// Guests that ran when their host went off, that `spot` stopped, or that were requested.
     guests: BTreeSet<Vmid>,
     /// The guests on each host when it was last seen on, and since when it has been on or off.
@@ -56,16 +57,18 @@ impl Own {
         for host in &status.hosts {
             let asked =
                 |code: &str| matches!(code, "lease_awake" | "by_hand" | "found_on" | "came_back");
-            let stands = |until: Option<Timestamp>| {
-                until.is_none_or(|until| until.duration_since(status.at) > A_FEW_TURNS)
-            };
-            let is_needed = host
+            let left = host
                 .reasons
                 .iter()
-                .any(|reason| asked(reason.code.as_str()) && stands(reason.until));
+                .filter(|reason| asked(reason.code.as_str()))
+                .map(|reason| reason.until.unwrap_or(Timestamp::MAX).duration_since(status.at))
+                .filter(|left| *left > A_FEW_TURNS)
+                .max();
             // A test wake asks for one power-off for each way, and a later `spot up` ends it.
-            if is_needed && !host.testing_wake {
-                self.needed.insert(host.name.clone());
+            if let Some(left) = left
+                && !host.testing_wake
+            {
+                self.needed.insert(host.name.clone(), left.unsigned_abs());
             }
 
             let now = (host.since, Vec::new());
@@ -107,13 +110,21 @@ impl Watch {
         self.found.borrow_mut().push((promise, what));
     }
 
+    /// Time has passed since the last turn. Quiet polls are skipped, so a lease may have ended.
+    pub fn waited(&self, length: Duration) {
+        self.own.borrow_mut().needed.retain(|_, left| {
+            *left = left.saturating_sub(length);
+            !left.is_zero()
+        });
+    }
+
     /// A request for the coming turn.
     pub fn asked(&self, command: &Command) {
         let mut own = self.own.borrow_mut();
         match command {
             Command::Freeze { host } => drop(self.frozen.borrow_mut().insert(host.clone())),
             Command::Unfreeze { host } => drop(self.frozen.borrow_mut().remove(host)),
-            Command::Down { hosts, .. } => own.needed.retain(|host| !hosts.contains(host)),
+            Command::Down { hosts, .. } => own.needed.retain(|host, _| !hosts.contains(host)),
             Command::TestWake { host } | Command::Release { host } | Command::Undo { host } => {
                 _ = own.needed.remove(host)
             }
@@ -176,7 +187,7 @@ impl Watch {
                 own.guests.insert(*guest);
                 false
             }
-            Request::PowerOff { host } => own.needed.contains(host),
+            Request::PowerOff { host } => own.needed.contains_key(host),
             Request::StartGuest { guest, .. } => {
                 !own.guests.contains(guest) && !self.was_called(*guest)
             }
