@@ -1,5 +1,6 @@
 # The owner shuts the window of host2 with a new policy, long before its end. spot is restarted twice in the half hour of
 # notice, and the host still gets all of it.
+# This story needs the close pace.
 home: reference
 hosts: [{ name: host2, state: on }, { name: host3, state: off }]
 policy:

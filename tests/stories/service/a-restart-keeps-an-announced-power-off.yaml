@@ -1,5 +1,6 @@
 # A new policy ends the window of host2 at 10:00, and its power-off is announced for 10:30. spot is restarted at 10:25,
 # which changes nothing.
+# This story needs the close pace.
 home: reference
 hosts: [{ name: host2, state: on }, { name: host3, state: off }]
 policy:
