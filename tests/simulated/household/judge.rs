@@ -322,12 +322,20 @@ impl Judge<'_> {
 
     fn unforgiven_parts(&self, harm: &Harm) -> Vec<Period> {
         let Finding { count, period, .. } = &harm.finding;
+        // The host of the storage is woken with the media host, and so shares its excuses.
+        let follows_media_host = *count == Count::NeedlessWakes
+            && self.storage_host().is_some_and(|host| harm.involves(Subject::Host(host)));
+        let is_concerned = |subject: Subject| {
+            harm.involves(subject)
+                || (follows_media_host && subject == Subject::Host(self.home.media_host()))
+        };
+
         let excused = self
             .diary
             .excused
             .iter()
             .filter(|(exception, subject, _)| {
-                exception.excuses.contains(count) && harm.involves(*subject)
+                exception.excuses.contains(count) && is_concerned(*subject)
             })
             .map(|(.., period)| period.clone());
         let unavoidable = self
