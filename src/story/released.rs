@@ -1,5 +1,5 @@
-//! Reopens the journals that released versions left in `tests/`, each beside its policy and its
-//! cluster. Every lease, pause, drain, freeze and door must still be in force.
+//! Reopens the journals that released versions left in `tests/journals`, each beside its policy and
+//! its cluster. Every lease, pause, drain, freeze and door must still be in force.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,7 +93,7 @@ impl Hooks for Reopened {
 
 /// The status and the ledger after a minute of the service on the journal in this folder.
 fn reopen(name: &str) -> (Status, Ledger) {
-    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(name);
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals").join(name);
     let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
     let directory = tempfile::tempdir().unwrap();
     let journal = directory.path().join("journal.db");
@@ -129,13 +129,13 @@ fn assert_in_force<'a>(expected: impl Iterator<Item = &'a str>, status: &Status,
 
 #[test]
 fn what_the_released_version_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-2");
+    let (status, ledger) = reopen("2");
     assert_in_force(IN_FORCE.into_iter(), &status, &ledger);
 }
 
 #[test]
 fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
-    let (status, ledger) = reopen("journal-2-pool");
+    let (status, ledger) = reopen("2-pool");
 
     // The magic packet for host8 came at another moment.
     let knock = "host8 awake for 127.0.0.1 until 2030-11-03T06:02:04.657843325Z, guest 208: games";
@@ -157,7 +157,7 @@ fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
 
 #[test]
 fn what_version_0_2_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-3");
+    let (status, ledger) = reopen("3");
 
     // In this home a phone holds a third lease, the magic packet came at another moment, and host14
     // was switched on manually.
@@ -186,7 +186,7 @@ fn what_version_0_2_0_left_in_force_is_in_force_again() {
 
 #[test]
 fn what_version_0_3_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-4");
+    let (status, ledger) = reopen("4");
 
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
@@ -214,7 +214,7 @@ fn what_version_0_3_0_left_in_force_is_in_force_again() {
 
 #[test]
 fn what_version_0_4_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-5");
+    let (status, ledger) = reopen("5");
 
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
@@ -256,7 +256,7 @@ fn what_version_0_4_0_left_in_force_is_in_force_again() {
 
 #[test]
 fn what_version_0_5_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-6");
+    let (status, ledger) = reopen("6");
 
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
@@ -301,7 +301,7 @@ fn what_version_0_5_0_left_in_force_is_in_force_again() {
 
 #[test]
 fn what_version_0_6_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-7");
+    let (status, ledger) = reopen("7");
 
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
@@ -351,7 +351,7 @@ fn what_version_0_6_0_left_in_force_is_in_force_again() {
 
 #[test]
 fn what_version_0_7_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("journal-8");
+    let (status, ledger) = reopen("8");
 
     let own = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",

@@ -501,7 +501,7 @@ fn no_code_or_sentence_is_compared_with_text() {
 
 /// Names in these pages that are not of the code.
 const NOT_OF_THE_CODE: &[&str] =
-    &["tests/journal-N", "timedatectl", "upsmon", "gpg", "ring", "CLOCK_BOOTTIME"];
+    &["tests/journals/N", "timedatectl", "upsmon", "gpg", "ring", "CLOCK_BOOTTIME"];
 
 #[test]
 fn each_file_and_item_that_the_pages_for_builders_name_exists() {

@@ -425,7 +425,7 @@ fn a_moved_journal_accepts_no_more_entries() {
 fn released(last: i64) -> (tempfile::TempDir, Ledger) {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
-    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journal-1/journal.db");
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals/1/journal.db");
     std::fs::write(&path, std::fs::read(kept).unwrap()).unwrap();
     let cut = Connection::open(&path).unwrap();
     for table in ["entries", "snapshots"] {
@@ -456,20 +456,21 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
     let history =
         |path: &Path| Journal::read_only(path).unwrap().history(&HistoryFilter::default());
     let journals = [
-        ("journal-1", 1, 1085),
-        ("journal-2-pool", 2, 1287),
-        ("journal-3", 3, 1333),
-        ("journal-4", 4, 1589),
-        ("journal-5", 5, 1789),
-        ("journal-6", 6, 1849),
-        ("journal-7", 7, 1765),
-        ("journal-8", 8, 1721),
+        ("1", 1, 1085),
+        ("2-pool", 2, 1287),
+        ("3", 3, 1333),
+        ("4", 4, 1589),
+        ("5", 5, 1789),
+        ("6", 6, 1849),
+        ("7", 7, 1765),
+        ("8", 8, 1721),
     ];
 
     for (name, old, entries) in journals {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal.db");
-        let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(name);
+        let released =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals").join(name);
         std::fs::write(&path, std::fs::read(released.join("journal.db")).unwrap()).unwrap();
         std::fs::write(folder.path().join("policies.json"), "{}").unwrap();
 
