@@ -11,9 +11,9 @@ use super::{BUSY_TIMEOUT, Journal, JournalError, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
-/// The schema of this version. A journal with a higher number is refused. Schemas 3 to 9 have the
+/// The schema of this version. A journal with a higher number is refused. Schemas 3 to 10 have the
 /// tables of schema 2, and entries that older versions would refuse or silently misread.
-const SCHEMA: i32 = 9;
+const SCHEMA: i32 = 10;
 /// The folder beside the journal that keeps the state of the older version, for going back.
 const BACKUP_FOLDER: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
 /// A table with the number of the last entry that was written in schema 1, if there is one.
@@ -69,7 +69,7 @@ impl Journal {
         match self.number("PRAGMA user_version")? {
             0 => self.create(),
             1 => self.keep_a_copy().and_then(|()| self.convert()),
-            2..=8 => {
+            2..=9 => {
                 self.keep_a_copy()?;
                 self.connection
                     .pragma_update(None, "user_version", SCHEMA)
