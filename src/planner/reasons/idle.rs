@@ -71,6 +71,18 @@ pub fn earliest_end(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Option
     lease.origin.is_open_ended().then(|| lease.since + idle.lasts)
 }
 
+/// Whether `reason` is a window, open or about to open, that idleness can end early.
+pub fn can_end_window(facts: &Facts<'_>, host: &HostName, reason: &Reason) -> bool {
+    matches!(reason.source, ReasonSource::Window | ReasonSource::Ahead)
+        && !reason.for_backups()
+        && applies_to(facts, host)
+}
+
+/// Whether `host` has an `idle:` that has an effect.
+pub fn applies_to(facts: &Facts<'_>, host: &HostName) -> bool {
+    idle_rule(facts, host).is_some()
+}
+
 /// The leases and windows that end because their host is idle.
 pub fn over(facts: &Facts<'_>) -> Vec<Entry> {
     facts.policy.hosts().keys().flat_map(|host| ended_by_idleness(facts, host)).collect()

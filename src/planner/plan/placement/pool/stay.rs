@@ -13,7 +13,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::may_stop;
 use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_guest};
 use crate::reasons::wake_card::is_expected_to_wake;
-use crate::reasons::{Guest, Reason, ReasonSource};
+use crate::reasons::{Guest, Reason, ReasonSource, idle};
 
 /// The shortest turn with the vote: a more expensive host gets the vote only if it stays on for
 /// this long.
@@ -120,7 +120,7 @@ fn stay_for(
 
     if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
-    } else if lasts_two_hours && is_trusted(ctx, reason) {
+    } else if lasts_two_hours && is_trusted(ctx, reason) && !may_soon_be_idle(ctx, host, reason) {
         ExpectedStay::TwoHoursOrMore
     } else if outlasts_handover {
         ExpectedStay::BeyondHandover
@@ -156,6 +156,17 @@ fn fixed_end(reason: &Reason) -> Option<Timestamp> {
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
     !is_open || ctx.set_timer(reason.since + SHORTEST_VOTE_TURN).has_expired()
+}
+
+/// Whether `reason` is a window that idleness can end, and has not kept `host` on for two hours yet.
+fn may_soon_be_idle(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
+    if !idle::can_end_window(ctx, host, reason) {
+        return false;
+    }
+
+    // Quiet hours or a pause may have kept the host off for the first hours of the window.
+    let since = ctx.ledger.host(host).came_up.map_or(reason.since, |up| up.max(reason.since));
+    ctx.set_timer(since + SHORTEST_VOTE_TURN).is_running()
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
