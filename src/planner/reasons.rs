@@ -24,6 +24,7 @@ pub mod identity;
 pub mod idle;
 pub mod in_use;
 pub mod knock;
+pub(crate) mod later_backups;
 pub(crate) mod lease;
 pub mod load;
 mod notice;

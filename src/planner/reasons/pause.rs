@@ -4,11 +4,12 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::HostName;
+use spot_model::{BackupRun, HostName};
 use spot_policy::Rule;
 use spot_policy::calendar::Opening;
 
 use super::facts::{Facts, next_windows};
+use super::later_backups::first_later_run;
 use super::order::{Rank, Wish, wins};
 use crate::ledger::{Ledger, Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
 
@@ -169,14 +170,31 @@ pub fn window_after<'a>(
     let record = facts.ledger.host(host);
     let counted_from = windows_count_from(facts.ledger).max(record.last_booked_off);
     let after = (since + WINDOW_COUNTS_AS_OPEN).max(counted_from.unwrap_or(since));
-    let (policy, first) = facts.policy.next_opening(host, after, &facts.backups)?;
+    let backups = backups_after(facts, host, after);
+    let (policy, first) = facts.policy.next_opening(host, after, &backups)?;
     if record.booked_off_until(first.opens).is_none() {
         return Some((policy, first));
     }
 
-    let later = next_windows(facts.policy, facts.ledger, host, first.opens, &facts.backups);
+    let later = next_windows(facts.policy, facts.ledger, host, first.opens, &backups);
     let next = later.into_iter().min_by_key(|window| window.opening.opens)?;
     Some((next.policy, next.opening))
+}
+
+/// The known backups, and the first run of each job `after` that time and after each time off. The
+/// one run that PVE announces may be skipped, and the pause then ends with a later one.
+fn backups_after(facts: &Facts<'_>, host: &HostName, after: Timestamp) -> Vec<BackupRun> {
+    let ends = facts.ledger.host(host).off_bookings.iter().map(|booking| booking.until);
+    let mut runs = Vec::new();
+    for (_, jobs) in facts.policy.backups(host) {
+        for run in facts.backups.iter().filter(|run| run.storage == jobs.storage) {
+            let later =
+                |end: Timestamp| first_later_run(run, facts.policy.zone(), end + jobs.before);
+            runs.push(run.clone());
+            runs.extend(ends.clone().chain([after]).filter_map(later));
+        }
+    }
+    runs
 }
 
 /// The windows of a new policy end a pause only if they open after it came into force. A policy
