@@ -48,7 +48,8 @@ pub(super) fn lease_granted(granted: &Entry) -> String {
             format!("{by} sent a magic packet for {host}; it stays on until {until}")
         }
         (LeaseOrigin::Start, Some(guest)) => {
-            format!("guest {guest} keeps {host} on, until {until} at the latest")
+            // A guest that may not be stopped outlasts this lease, so its end is not named.
+            format!("guest {guest} keeps {host} on, because it was started manually")
         }
         (LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{for_guest}"),
         (origin, _) if origin.is_manual() => match because {
@@ -82,7 +83,7 @@ pub(super) fn lease_ended(
 
     match guest {
         Some(guest) if by == BY_HAND => {
-            format!("guest {guest} no longer keeps {host} on: {why}")
+            format!("the manual start of guest {guest} no longer keeps {host} on: {why}")
         }
         Some(guest) => {
             format!("the request by {by} for guest {guest} on {host} ended: {why}")
