@@ -35,11 +35,12 @@ pub use main_reason::MainReason;
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
+pub(crate) use placement::pool::outlook::Ending;
 pub use placement::pool::outlook::USE_KNOWN_WITHIN;
-pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{
     Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, VoteOutlook, may_end_early,
 };
+pub(crate) use placement::pool::{Course, outlook, own_hours};
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
@@ -301,7 +302,8 @@ fn report_in_every_turn(
     reports::lost_backups::report(ctx, collected, findings);
     findings.extend(reports::hibernated_backups::report(ctx, vote_outlook, collected));
     findings.extend(moved_from_node(ctx, vote_outlook, &ctx.ledger.backups.jobs));
-    plan.reports.leased_for_backups = reports::missed_backups::leased_for_backups(ctx);
+    plan.reports.leased_for_backups =
+        reports::missed_backups::leased_for_backups(ctx, vote_outlook);
     findings.extend(warnings::backup_wakes(ctx));
     findings.extend(reports::watchdog::report(ctx));
 

@@ -77,7 +77,7 @@ fn forecast(published: &Published, host: &HostView, end: Timestamp) -> Option<Ex
         return Some(ExpectedPowerOff { at: end, is_certain: false, delayed_by: None });
     }
 
-    let delayed_by = if end < off.earliest { hours.main_cause(end, off.earliest) } else { None };
+    let delayed_by = if end < off.earliest { hours.cause_of_end(end, off.earliest) } else { None };
     Some(ExpectedPowerOff {
         at: off.earliest,
         // A spike of load can delay any power-off by a few minutes.

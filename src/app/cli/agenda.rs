@@ -579,6 +579,7 @@ policies:
             closes: None,
             cheapest: None,
             paused: false,
+            remaining: Vec::new(),
         };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
         let console = Console::stdout(at).in_zone(TimeZone::UTC);

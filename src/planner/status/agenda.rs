@@ -16,7 +16,7 @@ use spot_policy::preview::guests_matching;
 use spot_policy::{HostSettings, Policy, Rule, stretches};
 
 use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
-use super::week::{HostHours, Outlook, is_paused};
+use super::week::{HostHours, Outlook, with_pauses};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::ledger::Lease;
 use crate::reasons::upkeep::UpkeepWindow;
@@ -160,6 +160,15 @@ pub struct WindowView {
     /// It will not switch its host on, because `spot down`, a drain or the like keeps that off.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub paused: bool,
+    /// If only a part of it is skipped: the times in which it still applies.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remaining: Vec<WindowPart>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WindowPart {
+    pub from: Timestamp,
+    pub until: Timestamp,
 }
 
 /// No backup is expected to take longer.
@@ -171,11 +180,39 @@ impl WindowView {
     /// skipped.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
-        format!("{}{price}{}", self.policy, if self.paused { " (skipped)" } else { "" })
+        let skipped = self.how_skipped().map_or(String::new(), |words| format!(" ({words})"));
+        format!("{}{price}{skipped}", self.policy)
+    }
+
+    fn how_skipped(&self) -> Option<&'static str> {
+        if self.paused {
+            Some("skipped")
+        } else {
+            (!self.remaining.is_empty()).then_some("partly skipped")
+        }
+    }
+
+    /// The window as screens list it: if it is partly skipped, once for each part that remains.
+    pub fn listed(&self) -> Vec<WindowView> {
+        if self.remaining.is_empty() {
+            return vec![self.clone()];
+        }
+        self.remaining
+            .iter()
+            .map(|part| WindowView { opens: part.from, closes: Some(part.until), ..self.clone() })
+            .collect()
     }
 
     fn new(host: &HostName, policy: String, Opening { opens, closes }: Opening) -> WindowView {
-        WindowView { host: host.clone(), policy, opens, closes, cheapest: None, paused: false }
+        WindowView {
+            host: host.clone(),
+            policy,
+            opens,
+            closes,
+            cheapest: None,
+            paused: false,
+            remaining: Vec::new(),
+        }
     }
 
     /// A lease that begins later.
@@ -245,9 +282,8 @@ impl QuietView {
 impl Agenda {
     /// Adds the hours in which each host will be on, and marks the windows that are paused.
     pub fn with_hours(mut self, published: &Published) -> Agenda {
-        for window in &mut self.windows {
-            window.paused = is_paused(window, published);
-        }
+        self.windows =
+            self.windows.into_iter().map(|window| with_pauses(window, published)).collect();
 
         let status = &published.status;
         let end = self.end();
@@ -507,6 +543,7 @@ policies:
                 closes: None,
                 cheapest: None,
                 paused: false,
+                remaining: Vec::new(),
             }
         };
         let end = window("z", 60).opens;

@@ -85,7 +85,9 @@ impl ReasonView {
     pub fn explains(&self, period: &WeekPeriod) -> bool {
         let is_vote =
             matches!(self.code, ReasonCode::Votes | ReasonCode::NextVoter | ReasonCode::Rescue);
-        self.sentence == period.sentence || (is_vote && period.kind == OnKind::Vote)
+        // Two requests of one person have the same sentence, and so have two windows of a schedule.
+        let lasts = self.until.is_none_or(|until| period.until <= until);
+        (self.sentence == period.sentence && lasts) || (is_vote && period.kind == OnKind::Vote)
     }
 }
 

@@ -67,6 +67,14 @@ impl HostView {
         }
     }
 
+    /// The end of `reason` for a screen. That of a manual start is left out if the host stays on
+    /// all week, as it does for a guest that may not be stopped.
+    pub fn shown_end(&self, reason: &ReasonView) -> Option<Timestamp> {
+        let changes_nothing =
+            reason.code == ReasonCode::GuestByHand && self.next_switch == Some(NextSwitch::StaysOn);
+        reason.until.filter(|_| !changes_nothing)
+    }
+
     /// Whether the host is certain to turn off or on when `reason` ends.
     pub fn switches_at_end_of(&self, reason: &ReasonView) -> bool {
         match self.next_switch {

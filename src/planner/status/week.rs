@@ -6,6 +6,8 @@ mod claims;
 mod hours;
 mod past;
 mod planned;
+mod skipped;
+mod uncertain;
 
 use std::time::Duration;
 
@@ -15,9 +17,9 @@ use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
 pub use past::OnTimes;
 pub use planned::Outlook;
-pub(super) use planned::is_paused;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+pub(super) use skipped::{is_paused, with_pauses};
 use spot_messages::Text;
 use spot_model::{HostName, Vmid};
 

@@ -114,7 +114,7 @@ impl Published {
             .chain(booked)
             .chain(upkeep.cloned())
             .min_by_key(|window| window.opens)
-            .map(|window| WindowView { paused: week::is_paused(&window, self), ..window });
+            .map(|window| week::with_pauses(window, self));
         Some(WhyView { next_window, ..self.status.why(host)? })
     }
 }

@@ -70,8 +70,8 @@ impl<'a> CommandForecast<'a> {
             return Some(TimeOn::until(until, off.is_certain()));
         }
 
-        let why = hours.main_cause(until, off.earliest)?;
         if self.outlook.end() <= off.earliest {
+            let why = hours.cause_of_staying(until)?;
             let end = if is_on_anyway {
                 format!(" for the next {DAYS} days ({why})")
             } else {
@@ -80,6 +80,7 @@ impl<'a> CommandForecast<'a> {
             return Some(TimeOn { end, is_on_anyway, hint: None });
         }
 
+        let why = hours.cause_of_end(until, off.earliest)?;
         let time = time_words(off.earliest, off.is_certain());
         let stays = if is_on_anyway { "" } else { ", and stays on" };
         Some(TimeOn {
@@ -110,8 +111,12 @@ impl<'a> CommandForecast<'a> {
         Some(TimeOff::Planned { begins, wake })
     }
 
-    /// Whether the hours of `host` would be different if nobody kept it off.
+    /// Whether the hours of `host` are known to be different if nobody kept it off.
     pub(super) fn depends_on_pause(&self, host: &HostName) -> bool {
+        if self.after.vote_outlook.is_provisional {
+            return false;
+        }
+
         let mut unpaused = self.after.clone();
         unpaused.vote_outlook.end_pauses(host);
         let (Some(with), Some(without)) =

@@ -13,6 +13,7 @@ mod hysteresis;
 mod night;
 pub(crate) mod outlook;
 mod overflow;
+pub(crate) mod own_hours;
 mod stay;
 mod voters;
 
@@ -29,6 +30,7 @@ pub use self::hysteresis::NeedTimer;
 use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
+pub(crate) use self::voters::Course;
 pub use self::voters::VoteOutlook;
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
 use super::postponement::{self, SleepWatches};

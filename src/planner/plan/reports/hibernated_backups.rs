@@ -39,7 +39,7 @@ pub(in crate::plan) fn report(
             let backup =
                 Backup { job, at, guest, is_hibernated_by_spot: is_hibernated_by_spot(guest) };
             // A host that is kept off has a warning of its own.
-            if !is_held_off(ctx, &guest.host, job, at) {
+            if !is_held_off(ctx, voters, &guest.host, job, at) {
                 found.extend(backup.failure(ctx, voters).or_else(|| backup.delay(ctx, planned)));
             }
         }

@@ -20,10 +20,12 @@ use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
+use crate::plan::placement::pool::outlook::StaySource;
+use crate::plan::placement::pool::own_hours::{OwnReason, own_reasons};
 use crate::reasons::backup_needs::servers_for;
 use crate::reasons::storage::{is_mounted, served};
 use crate::reasons::time_off::is_not_ready;
-use crate::reasons::{Blocked, Guest, Rank, blocked, lease, outage, paused};
+use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
@@ -82,7 +84,7 @@ fn missed_on_host(
     let Some(at) = job.next_run else { return drained.into_iter().collect() };
 
     let mut missed: Vec<_> =
-        missed_while_kept_off(ctx, host, job, at).or(drained).into_iter().collect();
+        missed_while_kept_off(ctx, voters, host, job, at).or(drained).into_iter().collect();
     // A lost host has a warning of its own, and no policy would bring it back.
     if !sleeps_through(ctx, voters, host, job) || ctx.ledger.host(host).presence() == Presence::Lost
     {
@@ -128,11 +130,12 @@ fn missed_while_set_aside(
 /// Whether a person or a signal keeps `host` off for the run of `job` at this time.
 pub(super) fn is_held_off(
     ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
 ) -> bool {
-    is_set_aside_and_off(ctx, host) || missed_while_kept_off(ctx, host, job, at).is_some()
+    is_set_aside_and_off(ctx, host) || missed_while_kept_off(ctx, voters, host, job, at).is_some()
 }
 
 /// The jobs that are bound to one node, and skip guests that `spot` moves away while that node
@@ -153,7 +156,7 @@ pub fn moved_from_node(
                 other.enabled && other.whose.includes(guest.vmid, guest.pool.as_deref())
             })
         };
-        let is_leased = is_leased_at(ctx, host, at);
+        let is_leased = is_leased_at(ctx, voters, host, at);
         let skipped: Vec<_> = ctx
             .guests()
             .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
@@ -201,7 +204,7 @@ pub(super) fn relies_on(
             && job.covers(host, guest.vmid, guest.pool.as_deref())
             && sleeps_with_host(ctx, guest)
     };
-    let is_scheduled = is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some();
+    let is_scheduled = is_on_for(ctx, host, job) || has_window_at(ctx.policy, host, at);
     if !is_scheduled {
         return false;
     }
@@ -234,6 +237,7 @@ fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = 
 /// A run that will miss `host`, because a person or a signal keeps it off.
 fn missed_while_kept_off(
     ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -250,7 +254,7 @@ fn missed_while_kept_off(
     let time = format!("{at:.0}");
     let blocked = if is_set_aside_and_off(ctx, host) {
         missed_while_set_aside(ctx, host, job, at)?
-    } else if has_reason_at(ctx, host, at) || record.is_frozen() {
+    } else if has_reason_at(voters, host, at) || record.is_frozen() {
         return None;
     } else if is_booked_off() {
         blocked!("backup_held_off/booked", host, job = id, time)
@@ -272,13 +276,13 @@ fn missed_while_kept_off(
 }
 
 /// Whether a booking, or a present reason with a known end, has `host` on at this time.
-fn has_reason_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
-    ctx.ledger
-        .host(host)
-        .bookings
-        .iter()
-        .any(|booking| booking.since <= at && booking.until.is_none_or(|until| at < until))
-        || ctx.reasons(host).iter().any(|reason| reason.until.is_some_and(|until| at < until))
+fn has_reason_at(voters: &VoteOutlook, host: &HostName, at: Timestamp) -> bool {
+    voters.stays_stated_at(host, at).next().is_some()
+}
+
+/// Whether a window of `host` is open at this time. A pause that covers it has its own warning.
+fn has_window_at(policy: &Policy, host: &HostName, at: Timestamp) -> bool {
+    own_reasons(policy, host, None, at..at).any(OwnReason::is_window)
 }
 
 /// Whether the present pause of `host` keeps it from being ready at this time.
@@ -365,7 +369,7 @@ fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
 /// Whether `host` will be on at this time by its tier, a window or its vote.
 pub fn is_on_at(policy: &Policy, voters: &VoteOutlook, host: &HostName, at: Timestamp) -> bool {
     policy.host(host).is_none_or(|settings| settings.tier == Tier::Low)
-        || policy.opening(host, at, &[]).is_some()
+        || has_window_at(policy, host, at)
         || voters.voters_at(policy, at).contains(&host)
 }
 
@@ -381,28 +385,33 @@ pub fn sleeps_through(
     !is_kept_on
         && !is_on_for(ctx, host, job)
         && job.next_run.is_none_or(|at| {
-            !is_on_at(ctx.policy, voters, host, at) && !is_leased_at(ctx, host, at)
+            !is_on_at(ctx.policy, voters, host, at) && !is_leased_at(ctx, voters, host, at)
         })
 }
 
 /// Whether a lease or a booking keeps `host` on at this time.
-fn is_leased_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+fn is_leased_at(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    at: Timestamp,
+) -> bool {
     let record = ctx.ledger.host(host);
     if is_set_aside_and_off(ctx, host) || record.booked_off_until(at).is_some() {
         return false;
     }
 
-    lease::unsuspended(ctx, host)
-        .chain(&record.bookings)
-        .any(|lease| lease.since <= at && lease::end(ctx, lease).is_none_or(|end| at < end))
+    voters
+        .stays_stated_at(host, at)
+        .any(|reason| matches!(reason.source(), StaySource::Lease | StaySource::Booking))
 }
 
 /// Each host that a lease keeps on for the next run of a job, with the ID of that job.
-pub fn leased_for_backups(ctx: &PlanContext<'_>) -> Vec<(HostName, String)> {
+pub fn leased_for_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> Vec<(HostName, String)> {
     let mut leased = Vec::new();
     for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
         let Some(at) = job.next_run else { continue };
-        let hosts = ctx.policy.hosts().keys().filter(|host| is_leased_at(ctx, host, at));
+        let hosts = ctx.policy.hosts().keys().filter(|host| is_leased_at(ctx, voters, host, at));
         leased.extend(hosts.map(|host| (host.clone(), job.id.clone())));
     }
     leased

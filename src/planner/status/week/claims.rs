@@ -8,6 +8,7 @@ use jiff::Timestamp;
 
 use super::WeekPeriod;
 use crate::ledger::OnKind;
+use crate::plan::own_hours::{OwnPeriod, Wakes};
 
 /// A time in which something keeps a host on.
 pub(super) struct OnClaim {
@@ -17,12 +18,20 @@ pub(super) struct OnClaim {
     pub wakes: Wakes,
 }
 
-/// Whether a claim also wakes a host that is off.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Wakes {
-    Never,
-    OutsideQuietHours,
-    Always,
+/// How long a host stays on after each wake.
+#[derive(Clone, Copy)]
+pub(super) struct MinOn {
+    pub shown: Duration,
+    /// A claim that begins within this time after the wake finds the host still on. This differs
+    /// from the shown time, because `min_on` counts from the boot.
+    pub reaches: Duration,
+}
+
+impl From<&OwnPeriod<'_>> for OnClaim {
+    fn from(period: &OwnPeriod<'_>) -> OnClaim {
+        let (kind, sentence) = period.cause();
+        OnClaim { times: period.times.clone(), kind, sentence, wakes: period.wakes }
+    }
 }
 
 impl OnClaim {
@@ -38,6 +47,7 @@ pub(super) fn periods(
     mut claims: Vec<OnClaim>,
     within: &Range<Timestamp>,
     mut is_on: bool,
+    min_on: MinOn,
     quiet_until: impl Fn(Timestamp) -> Option<Timestamp>,
 ) -> Vec<WeekPeriod> {
     claims.sort_by_key(|claim| claim.times.start);
@@ -45,11 +55,12 @@ pub(super) fn periods(
         .iter()
         .flat_map(|claim| [claim.times.start, claim.times.end])
         .map(|edge| edge.clamp(within.start, within.end))
-        .chain([within.start]);
+        .chain([within.start, within.end]);
 
     let mut coming = claims.iter().peekable();
     let mut present: Vec<&OnClaim> = Vec::new();
-    let mut periods = Vec::new();
+    let mut periods: Vec<WeekPeriod> = Vec::new();
+    let mut woken: Option<Timestamp> = None;
     for Range { start, end: until } in between(edges) {
         while let Some(claim) = coming.next_if(|claim| claim.times.start <= start) {
             present.push(claim);
@@ -64,6 +75,22 @@ pub(super) fn periods(
             Some(Wakes::OutsideQuietHours) => quiet_until(start).unwrap_or(start),
             Some(Wakes::Never) | None => until,
         };
+        if start < from
+            && let Some((woken, last)) = woken.zip(periods.last_mut())
+            && last.until == start
+        {
+            is_on = until <= woken + min_on.reaches;
+            last.until =
+                if is_on { until } else { (woken + min_on.shown).clamp(start, from.min(until)) };
+            if is_on {
+                continue;
+            }
+        }
+
+        // The plan knows the `min_on` of a host that is woken now.
+        if !is_on && within.start < from && from < until {
+            woken = Some(from);
+        }
         is_on = from < until;
         if is_on && let Some(first) = present.iter().min_by_key(|claim| claim.kind) {
             let sentence = first.sentence.clone();
@@ -75,53 +102,23 @@ pub(super) fn periods(
     periods
 }
 
-/// Lengthens the periods so that a host stays on for its `min_on` after each wake, though not
-/// beyond its next wake. A host that is already on at the beginning of `within` was not woken.
-pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min_on: Duration) {
-    let mut next_wake = within.end;
-    for unbroken in periods.chunk_by_mut(|period, next| period.until == next.from).rev() {
-        let woken = unbroken[0].from;
-        if within.start < woken
-            && let Some(last) = unbroken.last_mut()
-        {
-            last.until = last.until.max(next_wake.min(woken + min_on));
-        }
-        next_wake = woken;
-    }
-}
-
-/// Merges two forecasts into one list: that in which everything uncertain ends `early`, and that in
-/// which it ends `late`. A time that only one of them covers is marked as `open`, which means
-/// uncertain.
-pub(super) fn merged(early: &[WeekPeriod], late: &[WeekPeriod]) -> Vec<WeekPeriod> {
+/// Merges the periods of several `courses` into one list. A time that only some of them cover is
+/// marked as `open`, which means uncertain. The first course that covers a time names it.
+pub(super) fn merged(courses: &[Vec<WeekPeriod>]) -> Vec<WeekPeriod> {
     let mut periods = Vec::new();
-    let edges = early.iter().chain(late).flat_map(|period| [period.from, period.until]);
+    let edges = courses.iter().flatten().flat_map(|period| [period.from, period.until]);
     for Range { start: from, end: until } in between(edges) {
-        let [in_early, in_late] = [early, late].map(|course| {
-            course
-                .get(course.partition_point(|period| period.until <= from))
-                .filter(|period| period.from <= from)
-        });
-        if let Some(period) = in_early.or(in_late) {
-            let open = in_early.is_none() || in_late.is_none();
+        let covering: Vec<_> = courses
+            .iter()
+            .filter_map(|course| course.get(course.partition_point(|period| period.until <= from)))
+            .filter(|period| period.from <= from)
+            .collect();
+        if let Some(&period) = covering.first() {
+            let open = covering.len() < courses.len();
             WeekPeriod { from, until, open, ..period.clone() }.append_to(&mut periods);
         }
     }
     periods
-}
-
-/// The parts of `times` that lie in none of the `holes`.
-pub(super) fn without(
-    times: Range<Timestamp>,
-    holes: impl Iterator<Item = Range<Timestamp>>,
-) -> Vec<Range<Timestamp>> {
-    let mut left = Vec::from([times]);
-    for hole in holes {
-        let around = |Range { start, end }| [start..hole.start.min(end), hole.end.max(start)..end];
-        left = left.into_iter().flat_map(around).collect();
-        left.retain(|part| !part.is_empty());
-    }
-    left
 }
 
 /// The times from each edge to the next.

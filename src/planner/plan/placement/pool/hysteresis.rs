@@ -11,6 +11,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
+use spot_policy::Policy;
 
 use crate::ledger::{Entry, SAVING_LASTS};
 use crate::plan::context::PlanContext;
@@ -176,7 +177,7 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     let usual_break = ctx.ledger.host(host).on_periods.usual_break(room_since);
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
-    let day = local_day(ctx, room_since);
+    let day = local_day(ctx.policy, room_since);
     let room_needed_until =
         if has_starts_left(ctx, host, day.start) { room_since + SAVING_LASTS } else { day.end };
 
@@ -201,23 +202,23 @@ pub fn is_on_for_pool(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// The block of a host that has had all its starts of today.
 pub fn out_of_starts(ctx: &PlanContext<'_>, host: &HostName) -> Blocked {
     let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
-    blocked!("starts_a_day", host, starts).until(local_day(ctx, ctx.now).end)
+    blocked!("starts_a_day", host, starts).until(local_day(ctx.policy, ctx.now).end)
 }
 
 /// Whether a host may be started for the pool or for a vote today.
 pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    has_starts_left(ctx, host, local_day(ctx, ctx.now).start)
-}
-
-/// The end of the day, if a host may not be started again before it.
-pub fn without_starts_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    if may_start(ctx, host) { None } else { Some(local_day(ctx, ctx.now).end) }
+    has_starts_left(ctx, host, local_day(ctx.policy, ctx.now).start)
 }
 
 fn has_starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
     let most = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
+    starts_since(ctx, host, since) < most as usize
+}
+
+/// The starts of a host that count towards its `starts_a_day`.
+pub fn starts_since(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> usize {
     let for_room = ctx.ledger.host(host).on_periods.starts_since(since);
-    for_room + ctx.ledger.voters.starts_since(host, since) < most as usize
+    for_room + ctx.ledger.voters.starts_since(host, since)
 }
 
 fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -226,8 +227,8 @@ fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// When the owner's day around `at` begins and ends.
-fn local_day(ctx: &PlanContext<'_>, at: Timestamp) -> Range<Timestamp> {
-    let zone = ctx.policy.zone().cloned().unwrap_or(TimeZone::UTC);
+pub fn local_day(policy: &Policy, at: Timestamp) -> Range<Timestamp> {
+    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
     let begins = at.to_zoned(zone).start_of_day().ok();
     let ends = begins.as_ref().and_then(|begins| begins.tomorrow().ok());
     let instant = |edge: Option<jiff::Zoned>| edge.map_or(at, |edge| edge.timestamp());

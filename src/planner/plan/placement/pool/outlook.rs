@@ -1,7 +1,10 @@
 //! What each plan notes about a host, so that the status can work out its later hours on demand:
 //! the reasons that it has beside its windows and its vote, and what keeps it on or off.
 
-use std::collections::BTreeMap;
+pub mod settings;
+pub mod users;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 
@@ -9,49 +12,69 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, phrase};
 use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
-use spot_policy::{HostSettings, Inhibitor, Policy, WakeAhead};
+use spot_policy::{HostSettings, Inhibitor, Policy};
 
+use self::settings::HostTerms;
+use self::users::{User, users};
 use super::stay::{
     LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
     may_end_early, was_rebooted_in,
 };
-use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
+use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
+use crate::plan::placement::staying::stuck_after_its_start;
 use crate::plan::state::HostState;
 use crate::reasons::activity::{WATCHES_FOR, use_state};
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::reasons::pause::{ActivePause, pauses};
 use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
-use crate::reasons::storage::keeps_server_on;
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
-    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, early_end, outage,
+    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, early_end, idle, outage,
     pause_against, requests, wake_card,
 };
 
-/// Anything whose end is not known is assumed to last for this long at most.
+/// A use or a passing block is assumed to last for this long at most.
 pub const MAX_UNKNOWN_LENGTH: Duration = USUAL_WAIT_AT_MOST;
 /// A guest that has a spike, or has not been measured yet, delays a sleep by this much at most
 /// unless it turns out to be in use.
 pub const USE_KNOWN_WITHIN: Duration = WATCHES_FOR.saturating_add(SPIKES_DELAY_AT_MOST);
 /// The migrations before a sleep are assumed to take this long at most.
 const ASSUMED_DRAIN: Duration = Duration::from_mins(10);
+/// The time by which a host is woken ahead of a window is shown only if it is longer than this.
+const SHOWN_LEAD: Duration = Duration::from_mins(10);
 
-/// What a forecast assumes of everything whose end nobody knows, such as a film, a backup or a
-/// defect: that it ends at once, or that it lasts as long as it may. Hours in which the two
-/// forecasts differ are shown as open.
+/// What a forecast assumes of everything that keeps a host on for an unknown time, such as a film
+/// or a backup: that it ends at once, or that it lasts as long as it may.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
     Early,
     Late,
 }
 
+/// One answer to all that is unknown about a host. Only hours that are the same under every
+/// assumption are certain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Assumption {
+    pub ending: Ending,
+    /// All that may keep the host off does so: idleness, a signal that pauses its schedule now, a
+    /// defect, `min_off` and `starts_a_day`.
+    pub is_hindered: bool,
+}
+
+impl Assumption {
+    pub const FEWEST_HOURS: Assumption = Assumption { ending: Ending::Early, is_hindered: true };
+    pub const MOST_HOURS: Assumption = Assumption { ending: Ending::Late, is_hindered: false };
+    /// Only the policy and the commands count.
+    pub const AS_PLANNED: Assumption = Assumption { ending: Ending::Early, is_hindered: false };
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HostOutlook {
+    pub terms: HostTerms,
     /// It is on or starting, and not on its way off.
     pub is_on: bool,
     /// Why it stays on until a person says otherwise: it is frozen or drained.
@@ -66,18 +89,22 @@ pub struct HostOutlook {
     pub waits_for_backups: Vec<Range<Timestamp>>,
     /// Its present reasons and its bookings.
     pub stays: Vec<ForeseenStay>,
-    /// The times in which its windows do not count.
+    /// The times in which a person keeps it off, so that its windows do not count.
     pub pauses: Vec<Range<Timestamp>>,
+    /// The time for which idleness has paused its schedule.
+    pub idle_pause: Option<Range<Timestamp>>,
     /// The parts of the pauses in which not even new demand wakes the host.
     pub pauses_against_demand: Vec<Range<Timestamp>>,
     /// The whole windows whose cheapest hours are not known yet, each with its policy.
     pub unpriced: Vec<(String, Range<Timestamp>)>,
-    /// It is lost, or its last wake has failed.
+    /// It is lost, its last wake has failed, or it is off and has no wake method.
     pub may_be_broken: bool,
-    /// Until when a signal may keep it off.
-    pub may_be_off_until: Option<Timestamp>,
+    /// A signal keeps it off, and nobody knows for how long.
+    pub is_paused_by_signal: bool,
     /// The hosts that need it for as long as they are on.
-    pub users: Vec<HostName>,
+    pub users: Vec<User>,
+    /// The numbers of the guest rules in whose windows a guest may keep it on.
+    pub guest_schedules: BTreeSet<usize>,
     /// The host does not go off if a window opens within this time.
     pub shortest_sleep: Duration,
     /// How long its guests may take to leave it.
@@ -94,14 +121,27 @@ pub struct ForeseenStay {
     pub from: Timestamp,
     pub earliest_end: Timestamp,
     pub latest_end: Timestamp,
+    /// The end that the status shows for it, if any.
+    pub stated_end: Option<Timestamp>,
     pub kind: OnKind,
     pub sentence: String,
-    /// Quiet hours and pauses apply to it, as to a window.
-    pub is_routine: bool,
+    pub source: StaySource,
     pub trust: Trust,
     /// How long before this stay its host is woken. `None` means as early as for a window.
     pub lead: Option<Duration>,
     pub guest_elsewhere: Option<GuestElsewhere>,
+}
+
+/// Where a stay comes from, which decides what takes priority over it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StaySource {
+    /// A window or a backup. Quiet hours and all pauses apply.
+    Schedule,
+    /// A signal or upkeep. Quiet hours apply, but a plain `spot down` does not.
+    Demand,
+    Lease,
+    Booking,
+    Other,
 }
 
 /// A guest that is booked on one host and is still on another. If that one goes off first, the
@@ -126,15 +166,17 @@ pub enum Trust {
     Ignored,
 }
 
+impl Trust {
+    pub const AT_ONCE: Trust = Trust::From(Timestamp::MIN);
+}
+
 impl HostOutlook {
     /// A host of which only the policy is known.
     pub fn by_policy(settings: &HostSettings) -> HostOutlook {
-        let lead = match settings.ahead {
-            WakeAhead::By(lead) => lead,
-            WakeAhead::Auto => Duration::from_mins(1),
-        };
-        let shortest_sleep = settings.min_off.max(SHORTEST_SLEEP);
-        HostOutlook { shortest_sleep, lead, ..HostOutlook::default() }
+        let terms = HostTerms::of(settings);
+        let lead = terms.fixed_lead.unwrap_or(Duration::from_mins(1));
+        let shortest_sleep = terms.min_off.max(SHORTEST_SLEEP);
+        HostOutlook { terms, shortest_sleep, lead, ..HostOutlook::default() }
     }
 
     pub(super) fn new(
@@ -146,6 +188,7 @@ impl HostOutlook {
         let state = ctx.state(host);
         let is_on = state.serves() || matches!(state, HostState::Waking(_));
         let mut outlook = HostOutlook { is_on, ..HostOutlook::by_policy(settings) };
+        outlook.terms.idle_after.take_if(|_| !idle::applies_to(ctx, host));
         let Some(desired) = ctx.desired_state(host) else { return outlook };
 
         if let Some(cause) = desired.left_alone.as_ref().or(desired.drained.as_ref()) {
@@ -168,18 +211,14 @@ impl HostOutlook {
             .reasons(host)
             .iter()
             .filter_map(|reason| ForeseenStay::for_reason(ctx, host, reason));
-        let booked = record.bookings.iter().map(|booking| ForeseenStay {
-            guest_elsewhere: GuestElsewhere::of(ctx, host, booking),
-            ..ForeseenStay::booked(booking)
-        });
+        let booked = record.bookings.iter().map(|booking| ForeseenStay::booked(ctx, host, booking));
 
         outlook.add_pauses(ctx, host);
-        let may_be_broken = state == HostState::Lost
-            || (!record.member && record.failure(AttemptKind::Wake).is_some());
-        let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + MAX_UNKNOWN_LENGTH);
+        let may_not_wake = record.failure(AttemptKind::Wake).is_some() || !settings.can_wake();
+        let may_be_broken = state == HostState::Lost || (!record.member && may_not_wake);
 
         outlook.lead = ctx.lead(host);
-        if matches!(settings.ahead, WakeAhead::Auto) {
+        if outlook.terms.fixed_lead.is_none() {
             outlook.allow_for_starts(ctx, host);
         }
 
@@ -197,7 +236,8 @@ impl HostOutlook {
             } else {
                 Duration::ZERO
             },
-            may_be_off_until: signal_ends,
+            is_paused_by_signal: ctx.pausing_signal(host).is_some(),
+            guest_schedules: guest_schedules(ctx, host),
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings)
                 .max(sleep_before_backups(ctx, host, settings)),
@@ -209,7 +249,10 @@ impl HostOutlook {
     fn add_pauses(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
         let lasts = |pause: &ActivePause| pause.outlasts_wake() || !ctx.request_ends_shutdown(host);
 
-        if let Some(pause) = pauses(ctx, host).into_iter().find(lasts) {
+        let (idle, by_people): (Vec<_>, Vec<_>) =
+            pauses(ctx, host).into_iter().partition(|pause| pause.by == PausedBy::Idleness);
+        self.idle_pause = idle.first().map(|pause| beginning(ctx)..pause.end());
+        if let Some(pause) = by_people.into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
         }
 
@@ -258,21 +301,34 @@ impl HostOutlook {
         }
     }
 
-    /// The times in which the windows of the host do not count, under this assumption about open
-    /// ends.
-    pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
-        let possible = match ending {
-            Ending::Early => None,
-            Ending::Late => self.may_be_off_until,
-        };
-        self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
+    /// The times in which the windows of the host do not count.
+    pub fn pauses_if(&self, assumption: Assumption) -> impl Iterator<Item = Range<Timestamp>> {
+        self.pauses.iter().chain(&self.idle_pause).cloned().chain(self.signal_pause_if(assumption))
+    }
+
+    pub fn pauses_against_demand_if(
+        &self,
+        assumption: Assumption,
+    ) -> impl Iterator<Item = Range<Timestamp>> {
+        self.pauses_against_demand.iter().cloned().chain(self.signal_pause_if(assumption))
+    }
+
+    fn signal_pause_if(&self, assumption: Assumption) -> Option<Range<Timestamp>> {
+        (self.is_paused_by_signal && assumption.is_hindered)
+            .then_some(Timestamp::MIN..Timestamp::MAX)
+    }
+
+    /// How long before its beginning a reason can make a difference.
+    pub fn foresight(&self) -> Duration {
+        self.shortest_gap_if(Ending::Late).max(self.lead).max(SHORTEST_VOTE_TURN)
     }
 
     /// The shortest time between two reasons in which the host goes off. If the second one comes
     /// close while guests are still migrating, the sleep is called off.
     pub fn shortest_gap_if(&self, ending: Ending) -> Duration {
         match ending {
-            Ending::Early => self.shortest_sleep,
+            // The next boot and shutdown may be faster than those so far.
+            Ending::Early => self.terms.min_off.max(SHORTEST_SLEEP),
             Ending::Late => self.shortest_sleep + self.drain_time,
         }
     }
@@ -282,17 +338,12 @@ impl HostOutlook {
         self.unpriced.iter().any(|(name, window)| name == policy && window.contains(&at))
     }
 
-    pub fn never_returns_if(&self, ending: Ending) -> bool {
-        self.may_be_broken && ending == Ending::Late
+    pub fn never_returns_if(&self, assumption: Assumption) -> bool {
+        self.may_be_broken && assumption.is_hindered
     }
 
-    pub fn is_paused_at(&self, at: Timestamp, ending: Ending) -> bool {
-        self.pauses_if(ending).any(|pause| pause.contains(&at))
-    }
-
-    pub fn is_closed_to_demand_at(&self, at: Timestamp, ending: Ending) -> bool {
-        self.pauses_against_demand.iter().any(|pause| pause.contains(&at))
-            || (ending == Ending::Late && self.may_be_off_until.is_some_and(|until| at < until))
+    pub fn is_paused_at(&self, at: Timestamp, assumption: Assumption) -> bool {
+        self.pauses_if(assumption).any(|pause| pause.contains(&at))
     }
 
     /// The end of the quiet hours that keep it from being woken in time for `at`, if any do.
@@ -302,7 +353,8 @@ impl HostOutlook {
         host: &HostName,
         at: Timestamp,
     ) -> Option<Timestamp> {
-        let quiet = policy.quiet_now(host, at).filter(|quiet| quiet.opens + self.lead <= at)?;
+        let hidden_lead = self.lead - shown_lead(self.lead);
+        let quiet = policy.quiet_now(host, at).filter(|quiet| quiet.opens + hidden_lead <= at)?;
         Some(quiet.closes.unwrap_or(Timestamp::MAX))
     }
 }
@@ -316,7 +368,8 @@ impl ForeseenStay {
             latest_end: from + MAX_UNKNOWN_LENGTH,
             kind,
             sentence,
-            is_routine: false,
+            stated_end: None,
+            source: StaySource::Other,
             trust: Trust::Ignored,
             lead: None,
             guest_elsewhere: None,
@@ -332,20 +385,15 @@ impl ForeseenStay {
 
     fn ending_at(self, until: Option<Timestamp>) -> ForeseenStay {
         let until = until.unwrap_or(Timestamp::MAX);
-        ForeseenStay { earliest_end: until, latest_end: until, ..self }
+        ForeseenStay { earliest_end: until, latest_end: until, stated_end: Some(until), ..self }
     }
 
-    /// The stay for a present reason of `host`. `None` for windows, upkeep and votes, which the
+    /// The stay for a present reason of `host`. `None` for windows and votes, which the
     /// forecast works out by itself.
     fn for_reason(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<ForeseenStay> {
         let is_foreseen = matches!(reason.code, ReasonCode::Window | ReasonCode::Ahead)
-            || reason.source == ReasonSource::Upkeep
             || reason.kind() == OnKind::Vote;
-        // The late forecast lets a signal keep the users of a storage off. It must not also assume
-        // that they go on using that storage, or those hours would look certain.
-        let follows_users = reason.code == ReasonCode::Storage
-            && users(ctx, host).iter().any(|user| ctx.pausing_signal(user).is_some());
-        if is_foreseen || follows_users {
+        if is_foreseen {
             return None;
         }
 
@@ -362,8 +410,10 @@ impl ForeseenStay {
         };
 
         let open = ForeseenStay::open(beginning(ctx), reason.kind(), reason.sentence.clone());
-        let is_routine = reason.kind() == OnKind::Schedule;
-        let stay = ForeseenStay { from: reason.since.min(open.from), trust, is_routine, ..open };
+        let source = source_of(reason);
+        let stated_end = reason.until.or((source == StaySource::Lease).then_some(Timestamp::MAX));
+        let from = reason.since.min(open.from);
+        let stay = ForeseenStay { from, trust, source, stated_end, ..open };
 
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
@@ -374,6 +424,8 @@ impl ForeseenStay {
                 latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
                 ..stay
             }
+        } else if has_no_time_limit(reason) {
+            ForeseenStay { latest_end: reason.until.unwrap_or(Timestamp::MAX), ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
             ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
         } else {
@@ -381,13 +433,18 @@ impl ForeseenStay {
         })
     }
 
-    fn booked(lease: &Lease) -> ForeseenStay {
-        let stay = ForeseenStay::open(
-            lease.since,
-            OnKind::Person,
-            phrase!(REASONS, "booked", by = lease.by),
-        );
-        ForeseenStay { trust: Trust::From(lease.since), ..stay.ending_at(lease.until) }
+    fn booked(ctx: &PlanContext<'_>, host: &HostName, lease: &Lease) -> ForeseenStay {
+        let sentence = phrase!(REASONS, "booked", by = lease.by);
+        let stay = ForeseenStay::open(lease.since, OnKind::Person, sentence).ending_at(lease.until);
+        let may_be_suspended = outage::suspension(ctx, host, lease).is_some();
+
+        ForeseenStay {
+            earliest_end: if may_be_suspended { stay.from } else { stay.earliest_end },
+            source: StaySource::Booking,
+            trust: Trust::AT_ONCE,
+            guest_elsewhere: GuestElsewhere::of(ctx, host, lease),
+            ..stay
+        }
     }
 
     /// The stay for a guest that is in use now, if the next sleep of `host` would wait for it.
@@ -492,25 +549,37 @@ fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> 
     })
 }
 
-/// The hosts that need a storage or a guest of `server`.
-fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<HostName> {
-    // A guest of `server` is needed if all hosts are on, but not by those that are always on.
-    let all_hosts = |_: &HostName| true;
-    let has_needed_guest = kept_for_others(ctx, server, &all_hosts).is_some()
-        && kept_for_others(ctx, server, &only_always_on).is_none();
-
-    ctx.policy
-        .hosts()
-        .keys()
-        .filter(|user| {
-            keeps_server_on(ctx, user, server)
-                || (has_needed_guest && needs_guest_of(ctx, user, server))
-        })
-        .cloned()
-        .collect()
+/// A `lead` as the forecast shows it. A short one lies within its tolerance, and is left out.
+pub fn shown_lead(lead: Duration) -> Duration {
+    if lead > SHOWN_LEAD { lead } else { Duration::ZERO }
 }
 
-/// Whether a guest of `server` is needed for as long as the host `user` is on.
-fn needs_guest_of(ctx: &PlanContext<'_>, user: &HostName, server: &HostName) -> bool {
-    kept_for_others(ctx, server, &|host| host == user).is_some()
+fn source_of(reason: &Reason) -> StaySource {
+    if reason.kind() == OnKind::Schedule {
+        StaySource::Demand
+    } else if reason.kind() == OnKind::Person
+        || matches!(reason.code, ReasonCode::Knock | ReasonCode::Door)
+    {
+        StaySource::Lease
+    } else {
+        StaySource::Other
+    }
+}
+
+/// Whether a reason goes on for as long as a signal or the load stays as it is.
+fn has_no_time_limit(reason: &Reason) -> bool {
+    reason.source == (ReasonSource::Signal { holds: true })
+        || (matches!(reason.source, ReasonSource::Pressure { .. }) && reason.until.is_none())
+}
+
+/// The rules of the guests on `host` that have windows of their own, and may not be stopped in them.
+fn guest_schedules(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<usize> {
+    if ctx.policy.guest_rules().iter().all(|rule| rule.run.is_empty()) {
+        return BTreeSet::new();
+    }
+
+    ctx.guests_on(host)
+        .filter(|guest| guest.has_schedule() && !guest.may_sleep_with_host())
+        .filter_map(|guest| Some(ctx.policy.rule_number(guest.rule?)))
+        .collect()
 }

@@ -31,7 +31,7 @@ use spot_model::HostName;
 
 use self::candidates::{Candidates, Hosts, is_called};
 use self::handover::Handover;
-pub use self::outlook::VoteOutlook;
+pub use self::outlook::{Course, VoteOutlook};
 use self::search::VoterChoice;
 use super::hysteresis::{may_start, out_of_starts};
 use crate::ledger::Entry;

@@ -5,8 +5,10 @@
 //! the reports can look ahead on demand.
 
 mod candidate;
+mod wake_limits;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -14,12 +16,14 @@ use spot_model::HostName;
 use spot_policy::Policy;
 
 use self::candidate::{CandidateState, VoterPriority};
+use self::wake_limits::WakeLimits;
 use super::candidates::{turns_are_safe, was_relieved_for_a_turn};
 use super::cost::{ReadyHost, Role};
-use crate::ledger::OnKind;
+use crate::ledger::{LeaveCause, OnKind};
 use crate::plan::context::PlanContext;
-use crate::plan::placement::pool::hysteresis::without_starts_until;
-use crate::plan::placement::pool::outlook::{Ending, HostOutlook};
+use crate::plan::placement::pool::hysteresis::{local_day, starts_since};
+use crate::plan::placement::pool::outlook::{Assumption, Ending, HostOutlook};
+use crate::plan::placement::pool::own_hours::{OwnHours, OwnReason, own_reasons, own_stays};
 use crate::plan::placement::pool::stay::{
     ExpectedStay, SHORTEST_VOTE_TURN, Stay, stays_indefinitely,
 };
@@ -28,7 +32,7 @@ use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
 
 /// An outlook ends after this many edges of windows and leases.
-const EDGES_AT_MOST: usize = 2_000;
+const EDGES_AT_MOST: usize = 3_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VoteOutlook {
@@ -44,6 +48,25 @@ pub struct VoteOutlook {
     open_votes: u32,
     /// Whether more expensive hosts may take turns with the vote.
     turns_allowed: bool,
+    /// The service has just started, and has not read yet whether a QDevice votes.
+    pub is_provisional: bool,
+}
+
+/// One way in which the coming days may go. The more hours one host has, the fewer another may need
+/// for the vote, so the hosts that take turns have separate assumptions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Course {
+    /// For the candidates that have the vote only in place of a cheaper one.
+    stand_ins: Assumption,
+    others: Assumption,
+}
+
+impl Course {
+    pub const AS_PLANNED: Course = Course::for_all(Assumption::AS_PLANNED);
+
+    const fn for_all(assumption: Assumption) -> Course {
+        Course { stand_ins: assumption, others: assumption }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,6 +83,7 @@ struct FutureVoter {
     away_until: Option<Timestamp>,
     /// It has used up its `starts_a_day`, and is not woken for its vote before this time.
     without_starts_until: Option<Timestamp>,
+    limits: WakeLimits,
 }
 
 /// The time between two edges of windows, leases or pauses, in which the voters stay the same.
@@ -75,6 +99,8 @@ struct Interval<'a> {
     on_for_vote: Vec<&'a HostName>,
     /// The hosts that were relieved when the outlook was made, and have not gone off since.
     relieved: Vec<&'a HostName>,
+    /// The limits of each candidate at the end of this interval.
+    limits: Vec<WakeLimits>,
 }
 
 /// A candidate in one interval, with the facts by which `vote_cost` decides.
@@ -91,6 +117,7 @@ struct RankedCandidate<'a> {
     stay: ExpectedStay,
     was_on: bool,
     was_voter: bool,
+    is_in_own_stay: bool,
 }
 
 impl RankedCandidate<'_> {
@@ -103,8 +130,7 @@ impl RankedCandidate<'_> {
 
     /// Whether it would have the vote during a window or a lease of its own.
     fn votes_during_own_stay(&self) -> bool {
-        let has_end =
-            self.stay.has_reason_besides_vote() && self.stay != ExpectedStay::Indefinitely;
+        let has_end = self.is_in_own_stay && self.stay != ExpectedStay::Indefinitely;
         matches!(self.priority, VoterPriority::Free(_)) && has_end
     }
 }
@@ -132,9 +158,7 @@ impl VoteOutlook {
         // The intervals begin two hours ago. A host with less than two hours left would not be
         // given the vote now, but may have been due to get it earlier.
         let due = unhindered
-            .intervals(ctx.policy, self.now - SHORTEST_VOTE_TURN, Ending::Early)
-            .take_while(|interval| interval.from <= self.now)
-            .last()
+            .last_interval(ctx.policy, self.now - SHORTEST_VOTE_TURN..self.now)
             .map(|interval| interval.voters)
             .unwrap_or_default();
         if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
@@ -153,14 +177,17 @@ impl VoteOutlook {
     pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
         let quorum = &ctx.quorum_hosts;
         let sleepers = ctx.policy.hosts().iter().filter(|(host, _)| !ctx.is_always_on(host));
-        let (mut by_cost, mut named): (Vec<&HostName>, Vec<&HostName>) = sleepers
-            .clone()
-            .map(|(host, _)| host)
-            .partition(|host| quorum.candidates.contains(host) || away_until(ctx, host).is_some());
+        let (mut by_cost, mut named): (Vec<&HostName>, Vec<&HostName>) =
+            sleepers.clone().map(|(host, _)| host).partition(|host| {
+                quorum.candidates.contains(host)
+                    || away_until(ctx, host).is_some()
+                    || awaits_first_choice(ctx, host)
+            });
         named.retain(|host| quorum.keeps_on(host));
         let costs = costs(ctx, &by_cost);
         by_cost.sort_by_key(|host| (costs[*host], ctx.tier(host)));
 
+        let today = local_day(ctx.policy, ctx.now);
         let ctx = &ctx.cached_only();
         VoteOutlook {
             hosts: sleepers
@@ -170,10 +197,11 @@ impl VoteOutlook {
             now: ctx.now,
             candidates: by_cost
                 .iter()
-                .map(|host| FutureVoter::new(ctx, host, costs[*host]))
+                .map(|host| FutureVoter::new(ctx, host, costs[*host], &today))
                 .collect(),
             open_votes: quorum.open_votes,
             turns_allowed: quorum.open_votes > 0 && turns_are_safe(ctx),
+            is_provisional: quorum.open_votes > 0 && ctx.ledger.device.is_none(),
         }
     }
 
@@ -204,23 +232,62 @@ impl VoteOutlook {
     /// Notes that guests keep `host` on for good, as the `sentence` says.
     pub(crate) fn keep_on(&mut self, host: &HostName, sentence: String) {
         let outlook = self.hosts.entry(host.clone()).or_default();
-        if !outlook.is_paused_at(self.now, Ending::Early) {
+        if !outlook.is_paused_at(self.now, Assumption::AS_PLANNED) {
             outlook.is_on = true;
         }
         outlook.obstacle = Some((OnKind::Guests, sentence));
     }
 
-    /// The candidates that have the vote only in place of a cheaper one.
-    pub(crate) fn stand_ins(&self) -> Vec<HostName> {
-        let mut stand_ins = Vec::new();
-        let mut cheaper_votes = 0;
-        for candidate in &self.candidates {
-            if cheaper_votes >= self.open_votes {
-                stand_ins.push(candidate.host.clone());
-            }
-            cheaper_votes += candidate.votes;
+    /// Whether `host` is a candidate that has the vote only in place of a cheaper one.
+    pub(crate) fn is_stand_in(&self, host: &HostName) -> bool {
+        self.candidates.iter().position(|voter| voter.host == *host).is_some_and(|cheaper| {
+            self.candidates[..cheaper].iter().map(|voter| voter.votes).sum::<u32>()
+                >= self.open_votes
+        })
+    }
+
+    /// The courses on which a time must agree to be certain.
+    pub(crate) fn courses(&self) -> Vec<Course> {
+        let [fewest, most] = [Assumption::FEWEST_HOURS, Assumption::MOST_HOURS];
+        let mut courses = vec![Course::for_all(fewest), Course::for_all(most)];
+        if self.open_votes == 0 {
+            return courses;
         }
-        stand_ins
+
+        let planned = Assumption::AS_PLANNED;
+        let hindered_late = Assumption { is_hindered: true, ..most };
+        courses.extend([planned, hindered_late].map(Course::for_all));
+        for (one, other) in [(fewest, most), (planned, most), (fewest, hindered_late)] {
+            courses.push(Course { stand_ins: one, others: other });
+            courses.push(Course { stand_ins: other, others: one });
+        }
+        courses
+    }
+
+    pub(crate) fn assumption(&self, course: Course, host: &HostName) -> Assumption {
+        if self.is_stand_in(host) { course.stand_ins } else { course.others }
+    }
+
+    /// The reasons of `host` that make a difference within these `times`.
+    pub(crate) fn own_reasons<'a>(
+        &'a self,
+        policy: &'a Policy,
+        host: &'a HostName,
+        times: &Range<Timestamp>,
+    ) -> Vec<OwnReason<'a>> {
+        let outlook = self.hosts.get(host);
+        let foresight = outlook.map(HostOutlook::foresight).unwrap_or_default();
+        let end = times.end.checked_add(foresight).unwrap_or(Timestamp::MAX);
+        own_reasons(policy, host, outlook, times.start..end).collect()
+    }
+
+    /// The reasons of `host`, other than windows, whose stated times include `at`.
+    pub(in crate::plan) fn stays_stated_at(
+        &self,
+        host: &HostName,
+        at: Timestamp,
+    ) -> impl Iterator<Item = OwnReason<'_>> {
+        own_stays(self.hosts.get(host)).filter(move |reason| reason.stated_times().contains(&at))
     }
 
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
@@ -238,9 +305,7 @@ impl VoteOutlook {
             self.now.min(at).max(at - 2 * SHORTEST_VOTE_TURN)
         };
 
-        self.intervals(policy, from, Ending::Early)
-            .take_while(|interval| interval.from <= at)
-            .last()
+        self.last_interval(policy, from..at)
             .map(|interval| interval.on_for_vote)
             .unwrap_or_default()
     }
@@ -253,33 +318,65 @@ impl VoteOutlook {
         until: Timestamp,
         ending: Ending,
     ) -> Vec<(HostName, Timestamp, Timestamp)> {
-        let mut periods: Vec<(HostName, Timestamp, Timestamp)> = Vec::new();
-        for interval in
-            self.intervals(policy, from, ending).take_while(|interval| interval.from < until)
-        {
-            let ends = interval.until.map_or(until, |ends| ends.min(until));
-            for voter in interval.on_for_vote {
-                let continued = periods
-                    .iter_mut()
-                    .rfind(|(host, _, end)| host == voter && *end == interval.from);
-                match continued {
-                    Some((_, _, end)) => *end = ends,
-                    None => periods.push((voter.clone(), interval.from, ends)),
-                }
-            }
-        }
-        periods
+        let course = Course::for_all(Assumption { ending, ..Assumption::AS_PLANNED });
+        self.periods_in(policy, &(from..until), &[course]).concat()
     }
 
-    /// The intervals from that time on, beginning with the present voters.
-    fn intervals<'a>(
-        &'a self,
+    /// The same for each of these `courses`.
+    pub(crate) fn periods_in(
+        &self,
         policy: &Policy,
-        from: Timestamp,
-        ending: Ending,
-    ) -> impl Iterator<Item = Interval<'a>> {
+        times: &Range<Timestamp>,
+        courses: &[Course],
+    ) -> Vec<Vec<(HostName, Timestamp, Timestamp)>> {
+        let reasons = self.reasons_of_candidates(policy, times);
+        courses
+            .iter()
+            .map(|course| {
+                times_on_for_vote(self.intervals(policy, &reasons, times, *course), times.end)
+            })
+            .collect()
+    }
+
+    /// The interval at the end of these `times`, if everything goes as planned.
+    fn last_interval(&self, policy: &Policy, times: Range<Timestamp>) -> Option<Interval<'_>> {
+        let reasons = self.reasons_of_candidates(policy, &times);
+        self.intervals(policy, &reasons, &times, Course::AS_PLANNED).pop()
+    }
+
+    /// One list for each candidate, unless no vote is needed.
+    fn reasons_of_candidates<'a>(
+        &'a self,
+        policy: &'a Policy,
+        times: &Range<Timestamp>,
+    ) -> Vec<Vec<OwnReason<'a>>> {
+        if self.open_votes == 0 {
+            return Vec::new();
+        }
+        self.candidates.iter().map(|voter| self.own_reasons(policy, &voter.host, times)).collect()
+    }
+
+    /// The intervals that touch these `times`, beginning with the present voters.
+    fn intervals(
+        &self,
+        policy: &Policy,
+        reasons: &[Vec<OwnReason<'_>>],
+        times: &Range<Timestamp>,
+        course: Course,
+    ) -> Vec<Interval<'_>> {
+        let hours: Vec<_> = self
+            .candidates
+            .iter()
+            .zip(reasons)
+            .map(|(FutureVoter { host, .. }, reasons)| {
+                OwnHours::new(&self.hosts[host], reasons, self.assumption(course, host))
+            })
+            .collect();
+
         let present = Interval {
             voters: self.present_voters().collect(),
+            on_for_vote: self.present_voters().collect(),
+            limits: self.candidates.iter().map(|voter| voter.limits).collect(),
             on: self
                 .hosts
                 .iter()
@@ -295,11 +392,13 @@ impl VoteOutlook {
             ..Interval::default()
         };
 
-        let first = self.interval(policy, from, ending, &present);
-        std::iter::successors(Some(first), move |last| {
-            Some(self.interval(policy, last.until?, ending, last))
+        let first = self.interval(policy, times.start, &hours, &present);
+        std::iter::successors(Some(first), |last| {
+            let at = last.until.filter(|at| *at <= times.end)?;
+            Some(self.interval(policy, at, &hours, last))
         })
         .take(EDGES_AT_MOST)
+        .collect()
     }
 
     /// The interval that begins `at` that time, and follows the one `before`.
@@ -307,7 +406,7 @@ impl VoteOutlook {
         &'a self,
         policy: &Policy,
         at: Timestamp,
-        ending: Ending,
+        hours: &[OwnHours<'_>],
         before: &Interval<'a>,
     ) -> Interval<'a> {
         let on_for_vote = self.named.iter().collect();
@@ -317,21 +416,22 @@ impl VoteOutlook {
         }
 
         let mut states = Vec::new();
-        for FutureVoter { host, without_starts_until, .. } in &self.candidates {
+        for ((voter, hours), limits) in self.candidates.iter().zip(hours).zip(&before.limits) {
+            let FutureVoter { host, without_starts_until, .. } = voter;
             states.push(CandidateState {
                 policy,
                 host,
                 outlook: &self.hosts[host],
                 at,
-                ending,
+                hours,
+                limits: *limits,
+                was_on_for_vote: before.on_for_vote.contains(&host),
                 was_on: before.on.contains(&host),
                 was_voter: before.voters.contains(&host),
                 was_relieved: before.relieved.contains(&host),
                 without_starts_until: *without_starts_until,
             });
         }
-        interval.until =
-            states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
 
         let mut ranked = self.rank_candidates(&states);
         let on_anyway = ranked.iter().filter(|candidate| candidate.stay.has_reason_besides_vote());
@@ -364,6 +464,18 @@ impl VoteOutlook {
             .filter(|host| interval.on.contains(host) && !interval.voters.contains(host))
             .copied()
             .collect();
+
+        interval.until = states
+            .iter()
+            .flat_map(|state| state.edges(interval.voters.contains(&state.host)))
+            .filter(|edge| *edge > at)
+            .min();
+        if let Some(until) = interval.until {
+            interval.limits = states
+                .iter()
+                .map(|state| state.limits_after(until, interval.on_for_vote.contains(&state.host)))
+                .collect();
+        }
         interval
     }
 
@@ -374,7 +486,7 @@ impl VoteOutlook {
         let mut cheaper_votes = 0;
         for (voter, state) in self.candidates.iter().zip(states) {
             let is_away = voter.away_until.is_some_and(|until| state.at < until);
-            if is_away || state.outlook.never_returns_if(state.ending) {
+            if is_away || state.outlook.never_returns_if(state.hours.assumption) {
                 continue;
             }
             let is_usual_voter = cheaper_votes < self.open_votes;
@@ -397,16 +509,44 @@ impl VoteOutlook {
 
             // `spot down` on a cheap voter is no reason to wake a more expensive host that would be
             // off.
-            let stays_off = || !was_on && !ready.is_usual_voter && state.reasons().is_empty();
+            let stays_off = || !was_on && !ready.is_usual_voter && !state.has_reason();
             if is_cheaper_voter_sent_off && stays_off() {
-                priority = VoterPriority::LastResort;
+                priority = priority.max(VoterPriority::LastResort);
             }
             is_cheaper_voter_sent_off |=
                 matches!(priority, VoterPriority::SentOff | VoterPriority::SentOffWithoutVote);
-            ranked.push(RankedCandidate { voter, priority, stay: ready.stay, was_on, was_voter });
+            ranked.push(RankedCandidate {
+                voter,
+                priority,
+                stay: ready.stay,
+                was_on,
+                was_voter,
+                is_in_own_stay: state.is_in_own_stay(),
+            });
         }
         ranked
     }
+}
+
+/// Joins the intervals before `end` in which the same host is on for its vote.
+fn times_on_for_vote(
+    intervals: Vec<Interval<'_>>,
+    end: Timestamp,
+) -> Vec<(HostName, Timestamp, Timestamp)> {
+    let mut periods: Vec<(HostName, Timestamp, Timestamp)> = Vec::new();
+    for interval in intervals.into_iter().filter(|interval| interval.from < end) {
+        let ends = interval.until.map_or(end, |ends| ends.min(end));
+        for voter in interval.on_for_vote {
+            let continued = periods
+                .iter_mut()
+                .rfind(|(host, _, until)| host == voter && *until == interval.from);
+            match continued {
+                Some((_, _, until)) => *until = ends,
+                None => periods.push((voter.clone(), interval.from, ends)),
+            }
+        }
+    }
+    periods
 }
 
 /// Marks the more expensive voters that give the vote back to usual voters which are on again. As
@@ -434,9 +574,24 @@ fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
 }
 
 impl FutureVoter {
-    fn new(ctx: &PlanContext<'_>, host: &HostName, cost: u64) -> FutureVoter {
+    fn new(
+        ctx: &PlanContext<'_>,
+        host: &HostName,
+        cost: u64,
+        today: &Range<Timestamp>,
+    ) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
         let replaces_another = is_voter_now && !ctx.quorum_hosts.is_usual(host);
+
+        let record = ctx.ledger.host(host);
+        let went_off = record.off.filter(|off| off.by != LeaveCause::BeforeFirstLook);
+        let off_at = if record.member {
+            Some(ctx.seen.at.civil.min(ctx.now))
+        } else {
+            went_off.map(|off| off.at)
+        };
+        let starts = starts_since(ctx, host, today.start);
+        let most_starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
 
         FutureVoter {
             host: host.clone(),
@@ -446,7 +601,8 @@ impl FutureVoter {
             is_stuck: replaces_another && stays_indefinitely(ctx, host),
             is_relieved: !is_voter_now && is_relieved(ctx, host),
             away_until: away_until(ctx, host),
-            without_starts_until: without_starts_until(ctx, host),
+            without_starts_until: (starts >= most_starts as usize).then_some(today.end),
+            limits: WakeLimits { off_at, last_start: ctx.now, starts },
         }
     }
 }
@@ -462,6 +618,15 @@ fn is_relieved(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         .iter()
         .filter(|voter| quorum.keeps_on(voter) && !quorum.is_usual(voter))
         .any(|voter| was_relieved_for_a_turn(ctx, host, Stay::foresee(ctx, voter, Duration::ZERO)))
+}
+
+/// Whether a host that is off will be a candidate as soon as the QDevice has been read.
+fn awaits_first_choice(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    ctx.ledger.device.is_none()
+        && !record.member
+        && record.hold.is_none()
+        && votes_of(ctx, host) > 0
 }
 
 /// When a host that was shut down manually can be a voter again.
@@ -506,6 +671,7 @@ policies:
             is_relieved: false,
             away_until: None,
             without_starts_until: None,
+            limits: WakeLimits::default(),
         };
         let candidates = vec![candidate("host2", 40), candidate("host3", cost_of_host3)];
         let pauses = paused_until.into_iter().map(|until| at(0)..at(until)).collect();
@@ -518,6 +684,7 @@ policies:
             candidates,
             open_votes: 1,
             turns_allowed,
+            is_provisional: false,
         }
     }
 

@@ -7,7 +7,11 @@ use jiff::Timestamp;
 use spot_model::HostName;
 use spot_policy::Policy;
 
+use super::wake_limits::WakeLimits;
+use crate::ledger::NOTICE_BEFORE_SLEEP;
+use crate::plan::placement::pool::outlook::settings::wakes_for_votes;
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook, Trust};
+use crate::plan::placement::pool::own_hours::{OwnHours, OwnPeriod, Wakes};
 use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN};
 use crate::plan::placement::pool::voters::cost::{
     Instruction, ReadyHost, Role, VoteCost, vote_cost,
@@ -31,6 +35,8 @@ pub(super) enum VoterPriority {
     SentOffWithoutVote,
     /// It is off, and is not woken only to replace a cheaper voter that was sent off.
     LastResort,
+    /// It is off, and only a lost quorum would wake it.
+    Rescue,
 }
 
 /// A candidate at the beginning of an interval.
@@ -39,9 +45,11 @@ pub(super) struct CandidateState<'a> {
     pub host: &'a HostName,
     pub outlook: &'a HostOutlook,
     pub at: Timestamp,
-    pub ending: Ending,
+    pub hours: &'a OwnHours<'a>,
+    pub limits: WakeLimits,
     pub was_on: bool,
     pub was_voter: bool,
+    pub was_on_for_vote: bool,
     /// It has stayed on since another host took a regular turn with its vote.
     pub was_relieved: bool,
     pub without_starts_until: Option<Timestamp>,
@@ -49,7 +57,16 @@ pub(super) struct CandidateState<'a> {
 
 impl CandidateState<'_> {
     pub fn is_paused(&self) -> bool {
-        self.outlook.is_paused_at(self.at, self.ending)
+        self.hours.is_paused_at(self.at)
+    }
+
+    fn is_sent_off(&self) -> bool {
+        self.outlook.pauses.iter().any(|pause| pause.contains(&self.at))
+    }
+
+    /// Whether it needs no wake. That includes its notice and its `min_on`.
+    fn is_up(&self) -> bool {
+        self.was_on || self.limits.is_still_on(self.at)
     }
 
     fn quiet_until(&self) -> Option<Timestamp> {
@@ -61,57 +78,94 @@ impl CandidateState<'_> {
         if self.is_paused() {
             return false;
         }
-        self.was_on || self.may_be_woken()
+        self.is_up() || self.may_be_woken()
     }
 
-    /// Whether its quiet hours and its `starts_a_day` allow a wake for its vote.
     fn may_be_woken(&self) -> bool {
-        let has_starts_left = self.without_starts_until.is_none_or(|until| until <= self.at);
-        has_starts_left && self.quiet_until().is_none()
+        wakes_for_votes(self.policy.quorum())
+            && self.wake_delay().is_none_or(|until| until <= self.at)
+            && self.quiet_until().is_none()
     }
 
-    /// The end of each of its own reasons, and how that reason counts.
-    pub fn reasons(&self) -> Vec<(Timestamp, Trust)> {
-        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
-        let follows_routine = !self.is_paused() && (self.was_on || self.quiet_until().is_none());
-        let window = policy
-            .opening(host, at, &[])
-            .filter(|(name, _)| follows_routine && !outlook.awaits_prices(name, at))
-            .map(|(_, window)| {
-                let pauses =
-                    outlook.pauses.iter().map(|pause| pause.start).filter(|from| at < *from);
-                (pauses.chain(window.closes).min().unwrap_or(Timestamp::MAX), Trust::From(at))
-            });
+    /// Until when its `starts_a_day` or its `min_off` prevents a wake for its vote.
+    fn wake_delay(&self) -> Option<Timestamp> {
+        if self.hours.assumption.is_hindered {
+            self.limits.delay(self.policy, &self.outlook.terms)
+        } else {
+            self.without_starts_until
+        }
+    }
 
-        outlook
-            .stays
-            .iter()
-            .filter(|stay| {
-                (stay.from..stay.end(ending)).contains(&at) && (follows_routine || !stay.is_routine)
-            })
-            .map(|stay| (stay.end(ending), stay.trust))
-            .chain(window)
-            .collect()
+    /// Its own periods, if it is on or one of them wakes it.
+    pub fn reasons(&self) -> impl Iterator<Item = &OwnPeriod<'_>> {
+        let wakes = |period: &OwnPeriod<'_>| match period.wakes {
+            Wakes::Never => false,
+            Wakes::OutsideQuietHours => self.quiet_until().is_none(),
+            Wakes::Always => true,
+        };
+        let is_on = self.is_up() || self.hours.at(self.at).any(wakes);
+        self.hours.at(self.at).filter(move |_| is_on)
+    }
+
+    pub fn has_reason(&self) -> bool {
+        self.reasons().next().is_some()
+    }
+
+    /// Whether it would be on for a reason of its own. The wait for a window counts as time with
+    /// the vote, unless the host was woken for that window.
+    pub fn is_in_own_stay(&self) -> bool {
+        self.reasons().filter(|period| period.trust != Trust::Ignored).any(|period| {
+            !period.is_ahead || (period.wakes != Wakes::Never && !self.was_on_for_vote)
+        })
+    }
+
+    /// Its limits after an interval that lasts `until` then, in which it may be `on_for_vote`.
+    pub fn limits_after(&self, until: Timestamp, is_on_for_vote: bool) -> WakeLimits {
+        let mut limits = self.limits;
+        let has_reason = self.has_reason();
+        if !is_on_for_vote && !has_reason {
+            return limits;
+        }
+
+        if !self.is_up() {
+            limits.stay_on_until(self.at + self.outlook.terms.min_on);
+            if !has_reason && self.hours.assumption.is_hindered {
+                limits.count_start(self.policy, self.at);
+            }
+        }
+        let gets_notice = is_on_for_vote && !self.hours.is_paused_at(until);
+        limits.stay_on_until(if gets_notice { until + NOTICE_BEFORE_SLEEP } else { until });
+        limits
+    }
+
+    /// Whether it may have the vote all the time, because other hosts would keep it on anyway.
+    fn may_vote_as_server(&self) -> bool {
+        self.hours.assumption.ending == Ending::Late
+            && !self.outlook.users.is_empty()
+            && self.may_be_on_for_vote()
     }
 
     /// The facts by which [`vote_cost`] will decide.
     pub fn describe(&self, is_usual_voter: bool) -> ReadyHost {
-        let reasons = self.reasons();
-        let stay = reasons
-            .iter()
-            .map(|(end, trust)| self.expected_stay(*end, *trust))
+        let stay = self
+            .reasons()
+            .map(|period| self.expected_stay(period.reason_ends, period.trust))
             .max()
             .unwrap_or_default();
 
         // As in `stays_indefinitely`, an obstacle does not count while a person may switch the host
         // off at any moment.
-        let is_distrusted = reasons.iter().any(|(_, trust)| {
-            *trust == Trust::PowerButton || matches!(*trust, Trust::From(from) if self.at < from)
-        });
-        let is_stuck = self.outlook.obstacle.is_some() && (self.was_on || !reasons.is_empty());
+        let is_distrusted = || {
+            self.reasons().filter(|period| !period.reason.is_window()).any(|period| {
+                period.trust == Trust::PowerButton
+                    || matches!(period.trust, Trust::From(from) if self.at < from)
+            })
+        };
+        let is_stuck = self.may_vote_as_server()
+            || (self.outlook.obstacle.is_some() && (self.was_on || self.has_reason()));
         let instruction = if self.outlook.set_aside.is_some() {
             Some(Instruction::LeaveAlone)
-        } else if self.is_paused() && !stay.has_reason_besides_vote() {
+        } else if self.is_sent_off() && !stay.has_reason_besides_vote() {
             Some(Instruction::GoOff)
         } else {
             None
@@ -120,7 +174,7 @@ impl CandidateState<'_> {
         ReadyHost {
             role: if self.was_voter { Role::Voter } else { Role::Bystander },
             is_usual_voter,
-            stay: if is_stuck && !is_distrusted { ExpectedStay::Indefinitely } else { stay },
+            stay: if is_stuck && !is_distrusted() { ExpectedStay::Indefinitely } else { stay },
             instruction,
             window_opens_soon: self.window_opens_soon(),
         }
@@ -148,19 +202,11 @@ impl CandidateState<'_> {
             return false;
         }
 
-        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
-        let window = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
-        outlook
-            .stays
+        self.hours
+            .after(self.at)
             .iter()
-            .filter(|stay| stay.trust != Trust::Ignored)
-            .map(|stay| stay.from)
-            .chain(window)
-            .any(|opens| {
-                at < opens
-                    && opens < at + SHORTEST_VOTE_TURN
-                    && !outlook.is_paused_at(opens, ending)
-            })
+            .take_while(|period| period.times.start < self.at + SHORTEST_VOTE_TURN)
+            .any(|period| !period.is_ahead && period.trust != Trust::Ignored)
     }
 
     /// `None` if it is off, and is not woken for its vote.
@@ -193,7 +239,7 @@ impl CandidateState<'_> {
             return Some(VoterPriority::Unsuitable);
         }
         if !is_on && !self.may_be_on_for_vote() {
-            return None;
+            return wakes_for_votes(self.policy.quorum()).then_some(VoterPriority::Rescue);
         }
         Some(if vote_cost == VoteCost::KeepsItOn {
             VoterPriority::Costs(weighted(cost, host.role == Role::Voter))
@@ -203,17 +249,17 @@ impl CandidateState<'_> {
     }
 
     /// The times at which its priority may change. Some of them may be in the past.
-    pub fn edges(&self) -> Vec<Timestamp> {
-        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
-        let mut edges: Vec<_> = outlook.stays.iter().map(|stay| stay.from).collect();
-        edges.extend(policy.next_opening(host, at, &[]).map(|(_, window)| window.opens));
-        edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
+    pub fn edges(&self, is_voter: bool) -> Vec<Timestamp> {
+        let mut edges: Vec<_> =
+            self.hours.pauses.iter().flat_map(|pause| [pause.start, pause.end]).collect();
+        edges.extend(self.hours.after(self.at).first().map(|period| period.times.start));
         edges.extend(self.quiet_until());
-        edges.extend(self.without_starts_until);
-        for (end, trust) in self.reasons() {
-            let two_hours_before_end = end - SHORTEST_VOTE_TURN;
-            edges.extend([end, two_hours_before_end]);
-            if let Trust::From(trusted) = trust {
+        if !is_voter && !self.has_reason() {
+            edges.extend(self.wake_delay());
+        }
+        for period in self.reasons() {
+            edges.extend([period.times.end, period.reason_ends - SHORTEST_VOTE_TURN]);
+            if let Trust::From(trusted) = period.trust {
                 edges.push(trusted);
             }
         }

@@ -1,0 +1,93 @@
+//! The hosts that need a storage or a guest of another host, and how sure that is.
+
+use spot_model::HostName;
+
+use crate::plan::context::PlanContext;
+use crate::plan::placement::staying::{kept_for_others, only_always_on};
+use crate::reasons::Guest;
+use crate::reasons::storage::{is_mounted, keeps_server_on, served};
+
+/// What a host that is on does to its server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Need {
+    Nothing,
+    /// The server is not woken, but cannot go off.
+    KeepsOn,
+    Wakes,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct User {
+    pub host: HostName,
+    pub certain: Need,
+    /// This also counts guests that may move there, and those whose disks are not known.
+    pub possible: Need,
+}
+
+pub(super) fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<User> {
+    // A guest of `server` is needed if all hosts are on, but not by those that are always on.
+    let all_hosts = |_: &HostName| true;
+    let has_needed_guest = kept_for_others(ctx, server, &all_hosts).is_some()
+        && kept_for_others(ctx, server, &only_always_on).is_none();
+    let serves = ctx.policy.host(server).is_some_and(|settings| !settings.serves.is_empty());
+    if !has_needed_guest && !serves {
+        return Vec::new();
+    }
+
+    ctx.policy
+        .hosts()
+        .keys()
+        .map(|host| {
+            if has_needed_guest && kept_for_others(ctx, server, &|on| on == host).is_some() {
+                User { host: host.clone(), certain: Need::Wakes, possible: Need::Wakes }
+            } else {
+                user_of_storages(ctx, server, host)
+            }
+        })
+        .filter(|user| user.possible != Need::Nothing)
+        .collect()
+}
+
+/// A mount alone wakes a machine, but not a host of the cluster: that takes a guest's disk.
+fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -> User {
+    let is_machine = ctx.seen.is_machine(server);
+    let kept_on = if keeps_server_on(ctx, host, server) { Need::KeepsOn } else { Need::Nothing };
+    let mut user = User { host: host.clone(), certain: kept_on, possible: kept_on };
+
+    for storage in served(ctx, server).filter(|storage| storage.host == *host) {
+        let has_disk = |guest: &Guest<'_>| {
+            guest.facts(ctx.seen).map(|config| config.needed.contains(&storage.name))
+        };
+        let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.record.should_run();
+        let is_certain_user = |guest: Guest<'_>| {
+            runs(&guest) && !guest.has_schedule() && has_disk(&guest) == Some(true)
+        };
+        let is_possible_user = |guest: Guest<'_>| {
+            let may_start = guest.has_schedule() || !ctx.seen.is_member(&guest.host);
+            (may_start || runs(&guest))
+                && may_run_on(ctx, guest, host, server)
+                && has_disk(&guest) != Some(false)
+        };
+
+        if (is_machine && is_mounted(storage)) || ctx.guests_on(host).any(is_certain_user) {
+            return User { certain: Need::Wakes, possible: Need::Wakes, ..user };
+        }
+        let boots_with_it = is_machine && !ctx.is_always_on(host);
+        if boots_with_it || ctx.guests().any(is_possible_user) {
+            user.possible = Need::Wakes;
+        }
+        if !is_mounted(storage) {
+            user.certain = Need::Nothing;
+        }
+    }
+    user
+}
+
+/// Whether a guest is on `host`, or may be moved there from another host than `server`.
+fn may_run_on(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName, server: &HostName) -> bool {
+    if guest.host == *server {
+        return false;
+    }
+    let must_leave = || !guest.may_sleep_with_host() && !ctx.is_always_on(&guest.host);
+    guest.host == *host || guest.preferred_hosts().contains(host) || must_leave()
+}

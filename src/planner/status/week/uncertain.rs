@@ -1,0 +1,247 @@
+//! What may keep a host on for a time that nobody knows: signals, prices, backups, upkeep, blocks
+//! and hooks. These are worked out only for a forecast, and not in every turn.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{BlockCode, ReasonCode, phrase};
+use spot_model::{BackupRun, BackupStage, HostName};
+use spot_policy::calendar::Opening;
+use spot_policy::{BusyWhen, ForBackups, Policy, Rule, Serves, stretches};
+
+use super::claims::OnClaim;
+use crate::ledger::{OnKind, SHORTEST_SLEEP};
+use crate::plan::outlook::settings::{ScheduleTerms, WindowCertainty};
+use crate::plan::outlook::{ForeseenStay, HostOutlook, StaySource, Trust};
+use crate::plan::own_hours::Wakes;
+use crate::plan::{SHORTEST_VOTE_TURN, SleepVerdict};
+use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
+use crate::status::{BlockView, HostView, Published, StateCode, Status};
+
+const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
+/// The most backups, or windows that depend on a signal or on prices, that are shown for one rule.
+const STAYS_AT_MOST: usize = 1_000;
+
+/// Adds the stays and waits of `host` that follow from its schedules and from PVE's `backups`.
+pub(super) fn add_from_policy(
+    outlook: &mut HostOutlook,
+    policy: &Policy,
+    host: &HostName,
+    backups: &[BackupRun],
+    times: &Range<Timestamp>,
+) {
+    let times = &(times.start..times.end.checked_add(outlook.foresight()).unwrap_or(times.end));
+    for rule in policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
+        let terms = ScheduleTerms::of(rule);
+        match terms.windows {
+            WindowCertainty::Certain => {}
+            WindowCertainty::DependsOnSignal => {
+                outlook.stays.extend(signalled_windows(rule, times))
+            }
+            WindowCertainty::OncePriced => {
+                for stay in unpriced_windows(rule, times) {
+                    outlook.unpriced.push((rule.name.clone(), stay.from..stay.latest_end));
+                    outlook.stays.push(stay);
+                }
+            }
+        }
+
+        if let Some(jobs) = terms.backups {
+            let lead = outlook.backup_leads.get(&rule.name).copied();
+            let stays =
+                backup_windows(policy, rule, jobs, &BackupRun::needing(host, backups), times);
+            outlook.stays.extend(stays.into_iter().map(|stay| ForeseenStay { lead, ..stay }));
+        }
+    }
+
+    add_later_waits(outlook, policy, host, backups, times);
+}
+
+/// The plan knows only the wait for the next backup of the host's guests. This adds the later runs
+/// of those jobs, and the backups to a storage that the host serves.
+fn add_later_waits(
+    outlook: &mut HostOutlook,
+    policy: &Policy,
+    host: &HostName,
+    backups: &[BackupRun],
+    times: &Range<Timestamp>,
+) {
+    let is_awaited = |run: &&BackupRun| {
+        let storage = Serves::Storage { name: run.storage.clone(), busy_when: BusyWhen::Backups };
+        policy.host(host).is_some_and(|settings| settings.serves.contains(&storage))
+            || outlook.waits_for_backups.iter().any(|wait| run.stage == BackupStage::Due(wait.end))
+    };
+    let awaited: Vec<_> = backups.iter().filter(is_awaited).cloned().collect();
+
+    for run in with_later_runs(policy, &awaited, times.start, times.end) {
+        if let BackupStage::Due(at) = run.stage {
+            outlook.waits_for_backups.push(at - SHORTEST_SLEEP..at);
+        }
+    }
+}
+
+/// Adds the stays of `host` for upkeep, and for what blocks its power-off now.
+pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, published: &Published) {
+    let Published { status, upkeep, .. } = published;
+    for window in upkeep.iter().filter(|window| window.host == host.name) {
+        let stay = ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone());
+        // Such a window includes the time for the boot.
+        let lead = Some(Duration::ZERO);
+        outlook.stays.push(ForeseenStay { source: StaySource::Demand, lead, ..stay });
+    }
+
+    // A host that a person has sent off goes off even if its next wake is in doubt.
+    if down_outlasts_reasons(host) {
+        outlook.obstacle.take_if(|(kind, _)| *kind == OnKind::Blocked);
+    }
+
+    outlook.stays.extend(blocked_sleep(host, status.at));
+    outlook.stays.extend(blocked_power_offs(host, status));
+    outlook.stays.extend(inhibited_sleep(host, status));
+    if outlook.has_running_backup {
+        outlook.stays.push(running_backup(status.at));
+    }
+}
+
+/// What may delay the power-offs of a host that has these `claims`.
+pub(super) fn delays(
+    policy: &Policy,
+    outlook: &HostOutlook,
+    claims: &[OnClaim],
+    times: &Range<Timestamp>,
+) -> Vec<OnClaim> {
+    let delay =
+        |times, sentence: &str| OnClaim::new(times, OnKind::Blocked, sentence, Wakes::Never);
+    let mut delays: Vec<_> = outlook
+        .waits_for_backups
+        .iter()
+        .map(|wait| delay(wait.start..wait.end + ASSUMED_BACKUP, "it waits for a backup"))
+        .collect();
+
+    for rule in
+        outlook.guest_schedules.iter().filter_map(|number| policy.guest_rules().get(*number))
+    {
+        for window in stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST) {
+            let closes = window.closes.unwrap_or(Timestamp::MAX);
+            delays.push(delay(window.opens..closes, "one of its guests runs in its own window"));
+        }
+    }
+
+    if let Some(overrun) = outlook.terms.overrun {
+        let ends: Vec<_> = claims.iter().chain(&delays).map(|claim| claim.times.end).collect();
+        for due in ends.into_iter().chain([times.start]) {
+            let until = due.checked_add(overrun.at_most).unwrap_or(Timestamp::MAX);
+            delays.push(delay(due..until, overrun.sentence));
+        }
+    }
+    delays
+}
+
+fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {
+    let sentence = phrase!(REASONS, "window", policy = rule.name);
+    ForeseenStay {
+        source: StaySource::Schedule,
+        ..ForeseenStay::open(opens, OnKind::Schedule, sentence)
+    }
+}
+
+/// The windows of a rule with `cheapest:` in which any hours may still be chosen.
+fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> {
+    let stay = |window: Opening| {
+        let needs = rule.needs(window)?;
+        let latest_end = window.closes?;
+        let is_priced = rule.chosen(window).is_some_and(|hours| hours.price.is_some());
+        let has_begun = rule.within(window).opens <= times.start;
+        let trust = if needs < SHORTEST_VOTE_TURN { Trust::KeepsVote } else { Trust::AT_ONCE };
+        (!is_priced && !has_begun).then(|| ForeseenStay {
+            latest_end,
+            trust,
+            ..open_window(rule, window.opens)
+        })
+    };
+
+    stretches::between(&rule.run, times.start, times.end)
+        .take(STAYS_AT_MOST)
+        .filter_map(stay)
+        .collect()
+}
+
+/// The windows of a rule with `when:`.
+fn signalled_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> {
+    let stay = |Opening { opens, closes }| ForeseenStay {
+        latest_end: closes.unwrap_or(Timestamp::MAX),
+        source: StaySource::Demand,
+        // The condition may have held for hours when the window opens.
+        trust: Trust::AT_ONCE,
+        ..open_window(rule, opens)
+    };
+    stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST).map(stay).collect()
+}
+
+/// The windows of a rule that end with a backup.
+fn backup_windows(
+    policy: &Policy,
+    rule: &Rule,
+    jobs: &ForBackups,
+    backups: &[BackupRun],
+    times: &Range<Timestamp>,
+) -> Vec<ForeseenStay> {
+    let stay = |Opening { opens, closes }| ForeseenStay {
+        earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
+        latest_end: closes.unwrap_or(times.start.max(opens + jobs.before) + ASSUMED_BACKUP),
+        trust: Trust::KeepsVote,
+        ..open_window(rule, opens)
+    };
+
+    let runs = with_later_runs(policy, backups, times.start, times.end);
+    for_backups(jobs, &runs, times.start, times.end)
+        .into_iter()
+        .take(STAYS_AT_MOST)
+        .map(stay)
+        .collect()
+}
+
+/// The uncertain stay of a host after its reasons end, while a block stops all power-offs in the
+/// cluster. Nobody knows whether the block will be lifted by then.
+fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> {
+    let stops_all = |code: &BlockCode| code.blocks_all() || code.stops_all_power_offs();
+    let block = status.holds.iter().find(|block| stops_all(&block.code))?;
+    let end = host.reasons_end().filter(|end| block.end().is_none_or(|lifted| *end < lifted))?;
+
+    let stay = ForeseenStay::open(end, OnKind::Blocked, block.sentence.clone());
+    let latest_end = block.end().unwrap_or(stay.latest_end);
+    (host.state == StateCode::On).then_some(ForeseenStay { latest_end, ..stay })
+}
+
+/// The uncertain stay of a host whose coming power-off is known to be blocked.
+fn inhibited_sleep(host: &HostView, status: &Status) -> Option<ForeseenStay> {
+    let SleepVerdict::Inhibited(block) = &status.coming_sleeps.get(&host.name)?.verdict else {
+        return None;
+    };
+    let stay = ForeseenStay::open(host.reasons_end()?, OnKind::Blocked, block.sentence.clone());
+    let latest_end = BlockView::from(block).end().unwrap_or(stay.latest_end);
+    Some(ForeseenStay { latest_end, ..stay })
+}
+
+fn running_backup(now: Timestamp) -> ForeseenStay {
+    let stay = ForeseenStay::open(now, OnKind::Blocked, "a backup is running".to_owned());
+    ForeseenStay { latest_end: now + ASSUMED_BACKUP, ..stay }
+}
+
+/// Whether a `spot down` will still apply when the host's reasons to be on have ended.
+fn down_outlasts_reasons(host: &HostView) -> bool {
+    let (downs, others): (Vec<_>, Vec<_>) =
+        host.reasons.iter().partition(|reason| reason.code == ReasonCode::LeaseRest);
+    let last_end = others.iter().filter_map(|reason| reason.until).max();
+    downs.iter().any(|down| down.until.is_none() || down.until > last_end)
+}
+
+/// A host that should be off stays on for as long as something blocks its sleep.
+fn blocked_sleep(host: &HostView, now: Timestamp) -> Option<ForeseenStay> {
+    let reason = host.kept_on_by()?;
+    let block = host.holds.iter().find(|block| block.code.as_str() == reason.code.as_str())?;
+    let stay = ForeseenStay::open(now, OnKind::Blocked, reason.sentence.clone());
+    let assumed_end = if block.code.is_lasting() { Timestamp::MAX } else { stay.latest_end };
+    Some(ForeseenStay { latest_end: block.end().unwrap_or(assumed_end), ..stay })
+}
