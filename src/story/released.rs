@@ -349,18 +349,14 @@ fn what_version_0_6_0_left_in_force_is_in_force_again() {
     }
 }
 
-#[test]
-fn what_version_0_7_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("8");
-
-    let own = [
+/// What the journals of 0.7.0 and 0.8.0 have in common, and what is only in one of them.
+fn assert_recent_state(own: &[&str], status: &Status, ledger: &Ledger) {
+    let common = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
         "host3 awake for anna until 2030-04-01T12:00:00Z, guest 222",
-        "host3 awake for ben (job 76170504) until 2030-01-07T08:00:21.692006856Z: sh",
         "host3 awake for phone until 2030-05-01T12:00:00Z: third",
         "host4 rest for phone until 2030-10-01T12:00:00Z",
-        "host8 awake for 127.0.0.1 until 2030-11-03T06:04:45.412875775Z, guest 208: games",
         "host10 awake for ben until 2030-03-01T12:00:00Z",
         "host10 awake for phone until 2030-02-01T12:00:00Z",
         "host10 awake for phone until 2030-03-02T12:00:00Z, guest 231",
@@ -379,25 +375,68 @@ fn what_version_0_7_0_left_in_force_is_in_force_again() {
     let replaced = ["ledger: host2 has", "host8 awake for"];
     let same =
         IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
-    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+    let expected = same.chain(ALSO_IN_FORCE).chain(common).chain(own.iter().copied());
+    assert_in_force(expected, status, ledger);
 
     let moved = "host13 on for anna from 2030-07-02T10:00:00Z until 2030-07-02T12:00:00Z";
-    assert_eq!(booked(&status), [&BOOKED[..], &[moved]].concat());
+    assert_eq!(booked(status), [&BOOKED[..], &[moved]].concat());
 
-    assert_eq!(started_on_request(&status), [208, 209, 222, 224, 230, 231]);
+    assert_eq!(started_on_request(status), [208, 209, 222, 224, 230, 231]);
     assert!(ledger.guest(Vmid(228)).runs_for_backup());
+}
 
-    for (code, since, accepted) in [
+/// Each problem is given with its code, its beginning, and whether the policy accepts it.
+fn assert_problems_are_open(status: &Status, problems: &[(&str, &str, bool)]) {
+    for &(code, since, accepted) in problems {
+        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
+        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
+        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
+    }
+}
+
+#[test]
+fn what_version_0_7_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("8");
+
+    let own = [
+        "host3 awake for ben (job 76170504) until 2030-01-07T08:00:21.692006856Z: sh",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:04:45.412875775Z, guest 208: games",
+    ];
+    assert_recent_state(&own, &status, &ledger);
+
+    let problems = [
         ("backup_hibernated", "2030-01-07T04:14:39.900677646Z", false),
         ("certificate_ends", "2030-01-07T04:18:20.494905513Z", false),
         ("scrub_overdue", "2030-01-07T04:58:18.368344838Z", true),
         ("token_expires", "2030-01-07T04:14:39.900677646Z", false),
         ("wake_failing", "2030-01-07T04:25:02.73900997Z", false),
-    ] {
-        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
-        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
-        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
-    }
+    ];
+    assert_problems_are_open(&status, &problems);
+}
+
+#[test]
+fn what_version_0_8_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("9");
+
+    let own = [
+        "host3 awake for ben (job 37654994) until 2030-01-07T08:00:58.542122657Z: sh",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:09:23.016859391Z, guest 208: games",
+        "guest 234 will be started again: shut_down",
+        "guest 236 will be started again: shut_down",
+        "guest 237 will be started again: shut_down",
+    ];
+    assert_recent_state(&own, &status, &ledger);
+
+    let problems = [
+        ("backup_hibernated", "2030-01-07T04:14:25.244274455Z", false),
+        ("backup_stops_guest", "2030-01-07T05:45:31.188838907Z", false),
+        ("certificate_ends", "2030-01-07T04:18:20.200535462Z", false),
+        ("not_sent", "2030-01-07T04:15:02.51027498Z", false),
+        ("scrub_overdue", "2030-01-07T04:59:46.501441226Z", true),
+        ("token_expires", "2030-01-07T04:14:25.244274455Z", false),
+        ("zfs_suspended", "2030-01-07T05:15:18.731714645Z", false),
+    ];
+    assert_problems_are_open(&status, &problems);
 }
 
 fn started_on_request(status: &Status) -> Vec<u32> {

@@ -124,10 +124,10 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 10).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 11).unwrap();
 
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 10"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 11"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.
@@ -464,6 +464,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("6", 6, 1849),
         ("7", 7, 1765),
         ("8", 8, 1721),
+        ("9", 9, 1835),
     ];
 
     for (name, old, entries) in journals {
