@@ -13,6 +13,7 @@ pub(super) mod needs;
 pub(super) mod pci_cards;
 pub(super) mod processor;
 pub(super) mod restart;
+mod replication;
 pub(super) mod rights;
 pub(super) mod rules;
 pub(super) mod shutdown;

@@ -27,6 +27,7 @@ use self::ha::ha_allows_power_off;
 use self::served::served_verdicts;
 use self::tasks::{no_foreign_task, no_machine_task};
 use super::affinity::is_following_partner;
+use super::replication::poll_during_replication;
 use super::rules::locked;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked, outage};
@@ -177,6 +178,8 @@ fn no_replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
             .iter()
             .find(|job| job.running && (job.from == *host || job.to == *host));
         let Some(ObservedReplication { guest, from, to, .. }) = running else { return Ok(()) };
+
+        poll_during_replication(ctx);
         let blocked = blocked!("replication_running", host, guest = *guest, from, to);
         Blocked { guest: None, ..blocked }.lasting()
     })?;

@@ -16,6 +16,7 @@ use spot_model::{
 use spot_policy::{Qnetd, Serves};
 
 use super::harm::harm_allows_move;
+use super::replication::poll_during_replication;
 use super::processor;
 use super::rules::{asked_since, guest_waits_block};
 use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
@@ -280,6 +281,7 @@ fn target_allows(
     };
     if facts.replicating {
         ctx.ask_for_configuration(vmid);
+        poll_during_replication(ctx);
         return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
     }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use spot_messages::BlockCode;
 use spot_model::{Answer, HostName, Question};
 
+use crate::plan::constraints::replication::REPLICATION_RENEWED_AFTER;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked};
 
@@ -60,6 +61,7 @@ pub(super) fn judge_answer(
 
     let renewed_after = match (&stamped.answer, &verdict) {
         (Err(_), _) => FAILURE_RENEWED_AFTER,
+        (Ok(Answer::Replications(_)), Err(_)) => REPLICATION_RENEWED_AFTER,
         (Ok(_), Err(_)) => FINDING_RENEWED_AFTER,
         (Ok(_), Ok(())) => ALL_CLEAR_RENEWED_AFTER,
     };
