@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use spot_model::{GuestKind, Here, HostName, Observation, Vmid};
 use spot_policy::{GuestRule, LocalDisks, Otherwise};
+use spot_pve::SurveyedJob;
 
 use super::answers::{ChoiceKind, Mover};
 use super::home::{Home, set_facts};
@@ -228,6 +229,21 @@ pub(super) fn overfull(home: &Home, guests: &[StuckGuest]) -> Option<String> {
 /// The host that takes replicas, and guests that are moved once.
 pub(super) fn target(home: &Home) -> Option<&HostName> {
     home.always_on().first().copied()
+}
+
+/// The replication job that the owner creates if `replicate` is chosen for a guest.
+pub(super) fn new_replication(home: &Home, vmid: Vmid) -> SurveyedJob {
+    let seen = &home.findings.seen;
+    let jobs = seen.guest_facts(vmid).map_or(0, |facts| facts.replication_targets.len());
+
+    SurveyedJob {
+        id: format!("{vmid}-{jobs}"),
+        schedule: SurveyedJob::DEFAULT_SCHEDULE.to_owned(),
+        enabled: true,
+        node: target(home).map(|host| seen.hosts[host].node.clone()),
+        guest: Some(vmid.to_string()),
+        failure: None,
+    }
 }
 
 /// Changes `seen` as if the guests for which `replicate` is chosen had their replica already.

@@ -22,6 +22,7 @@ pub mod needs;
 pub mod prices;
 pub mod proposal;
 pub mod reading;
+pub mod replication;
 pub mod roles;
 mod rules;
 pub mod savings;

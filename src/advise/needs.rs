@@ -235,7 +235,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let hours = hours_of(home, answers, host, enough_history);
     let (windows, open) = windows_for(home, host, hours, enough_history, &host_week.needed);
 
-    let mut notes = replication_notes(home, host, !open.is_empty());
+    let mut notes = old_replica_notes(home, host, !open.is_empty());
     let mut irregular = BTreeSet::new();
     let mut unconfirmed = BTreeSet::new();
     if enough_history {
@@ -430,39 +430,28 @@ fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> B
 fn replication_runs(home: &Home, host: &HostName) -> HalfHours {
     let mut needed = HalfHours::new();
     for job in home.findings.replications.iter().filter(|job| job.enabled) {
-        let guest = job.guest.as_ref().and_then(|guest| guest.parse().ok());
-        let is_source = guest.and_then(|guest| home.host_of(Vmid(guest))) == Some(host);
-        if is_source || is_target(home, host, job) {
+        let is_source = job.vmid().and_then(|guest| home.host_of(guest)) == Some(host);
+        if is_source || job.target(&home.findings.seen) == Some(host) {
             needed.extend(rare_runs(home, job).into_iter().flatten());
         }
     }
     needed
 }
 
-/// What the sleep of `host` means for the replications to it that get no window.
-fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<String> {
-    let mut notes = Vec::new();
-    for job in
-        home.findings.replications.iter().filter(|job| job.enabled && is_target(home, host, job))
-    {
-        if let Some(guest) = job.ha_guest_with_old_replica(&home.findings.seen, has_windows) {
+/// The HA guests whose replica on `host` grows old, because no window wakes that host.
+fn old_replica_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<String> {
+    let seen = &home.findings.seen;
+    home.findings
+        .replications
+        .iter()
+        .filter(|job| job.enabled && job.target(seen) == Some(host))
+        .filter_map(|job| job.ha_guest_with_old_replica(seen, has_windows))
+        .map(|guest| {
             let risk = phrase!(ADVISE, "old_replica", guest, host);
             let remedy = phrase!(ADVISE, "old_replica/remedy", host);
-            notes.push(format!("{risk}. To avoid that, {remedy}."));
-        } else if !has_windows || rare_runs(home, job).is_none() {
-            let SurveyedJob { id, schedule, .. } = job;
-            notes.push(format!(
-                "The replication job {id} (`{schedule}`) fails while {host} sleeps. It catches up \
-                 afterwards. `pvesr update {id} --schedule TIMES` limits it to the hours in which \
-                 {host} is on."
-            ));
-        }
-    }
-    notes
-}
-
-fn is_target(home: &Home, host: &HostName, job: &SurveyedJob) -> bool {
-    home.findings.seen.hosts.get(host).map(|observed| &observed.node) == job.node.as_ref()
+            format!("{risk}. To avoid that, {remedy}.")
+        })
+        .collect()
 }
 
 /// The runs of a job, if they are few enough to get a window each.

@@ -273,15 +273,15 @@ impl<'a> Transfer<'a> {
         let target = self.target;
         let node = &seen.hosts[target].node;
         let commands = self.vmids.iter().map(|vmid| {
-            let jobs = seen.guest_facts(*vmid).map_or(0, |facts| facts.replication_targets.len());
-            format!("pvesr create-local-job {vmid}-{jobs} {node}")
+            let id = super::choices::new_replication(self.home, *vmid).id;
+            format!("pvesr create-local-job {id} {node}")
         });
 
         let gib = self.gib();
         let minutes = self.minutes(0);
         let sentence = format!(
             "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way. \
-             While it runs there, PVE reports that the replication job fails."
+             The job needs a schedule in which both hosts are on."
         );
         self.choice(ChoiceKind::Replicate, sentence, minutes, commands.collect())
     }

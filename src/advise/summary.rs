@@ -18,6 +18,7 @@ use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
 use super::hours::WeekHours;
 use super::proposal::after_choices;
+use super::replication::{ReplicationCheck, ReplicationConflict};
 use super::usage::RunPattern;
 use super::whole::WholeAdvice;
 use super::{dependencies, votes};
@@ -28,6 +29,8 @@ pub struct AdviceSummary {
     pub guests: Vec<GuestSummary>,
     pub storages: Vec<StorageSummary>,
     pub doors: Vec<ProposedDoor>,
+    /// The replication jobs that would fail while a host sleeps.
+    pub replications: Vec<ReplicationConflict>,
     /// What keeps a host on when it should be off, each with the change that would help.
     pub obstacles: Vec<String>,
     /// Those of the `obstacles` that only name the options which change the lines of guests.
@@ -119,6 +122,7 @@ impl AdviceSummary {
             .map(|guest| &guest.host)
             .collect();
         summariser.hours = hours_of_sleepers(home, advice, &kept_on);
+        let replications = replication_conflicts(home, advice, &kept_on);
         let mut guests: Vec<_> = listed.map(|(vmid, _)| summariser.guest(*vmid)).collect();
         guests.sort_by(|left, right| left.host.cmp(&right.host));
 
@@ -136,6 +140,7 @@ impl AdviceSummary {
             hosts: hosts.map(|(host, _)| summariser.host(host, &guests)).collect(),
             storages: storages.collect(),
             doors: advice.doors.clone(),
+            replications,
             obstacles,
             options_for_guests,
             guests,
@@ -151,10 +156,7 @@ fn hours_of_sleepers<'a>(
 ) -> BTreeMap<&'a HostName, WeekHours> {
     let policy = without_holidays(home, advice);
     let no_voters = VoteOutlook::default();
-    let voters = home.findings.evidence().map(|evidence| {
-        voters_of_proposal(&policy, &home.findings.seen, votes::counted(home).hosts, evidence)
-            .with_hosts_kept_on(kept_on)
-    });
+    let voters = expected_voters(home, &policy, kept_on);
 
     let mut all = BTreeMap::new();
     for host in &advice.votes.may_sleep {
@@ -165,6 +167,45 @@ fn hours_of_sleepers<'a>(
         all.insert(host, WeekHours::of(&policy, voters, host, home.now(), &home.zone));
     }
     all
+}
+
+/// The hosts that will be on for their votes, if the votes are known.
+fn expected_voters(home: &Home, policy: &Policy, kept_on: &[&HostName]) -> Option<VoteOutlook> {
+    let evidence = home.findings.evidence()?;
+    let voters =
+        voters_of_proposal(policy, &home.findings.seen, votes::counted(home).hosts, evidence);
+    Some(voters.with_hosts_kept_on(kept_on))
+}
+
+/// Checks the present replication jobs, and those that the owner has chosen to create.
+fn replication_conflicts(
+    home: &Home,
+    advice: &WholeAdvice,
+    kept_on: &[&HostName],
+) -> Vec<ReplicationConflict> {
+    let new_jobs = advice
+        .guests
+        .iter()
+        .filter(|guest| guest.chosen == ChoiceKind::Replicate && guest.chosen != guest.present)
+        .map(|guest| choices::new_replication(home, guest.vmid));
+    let jobs: Vec<_> = home.findings.replications.iter().cloned().chain(new_jobs).collect();
+    if jobs.is_empty() {
+        return Vec::new();
+    }
+
+    let policy = without_holidays(home, advice);
+    let check = ReplicationCheck {
+        policy: &policy,
+        seen: &after_choices(home, &advice.guests),
+        voters: &expected_voters(home, &policy, kept_on).unwrap_or_default(),
+        zone: home.findings.zone.as_ref().unwrap_or(&home.zone),
+    };
+    let sleeps =
+        |host: &HostName| advice.votes.may_sleep.contains(host) && !kept_on.contains(&host);
+    jobs.iter()
+        .filter_map(|job| check.conflict(job))
+        .filter(|conflict| sleeps(&conflict.host))
+        .collect()
 }
 
 /// The advised policy as it is in a week without holidays.

@@ -25,6 +25,7 @@ mod needs;
 mod policy_zone;
 mod problems;
 mod quorum;
+mod replication;
 mod rights;
 mod sender;
 mod signals;

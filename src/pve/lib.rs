@@ -75,7 +75,8 @@ use spot_model::{
 };
 pub use spot_net::{Fingerprint, Trust};
 pub use survey::{
-    HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, nics_behind,
+    HaOptions, ReplicationFailure, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode,
+    nics_behind,
 };
 use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Secret, TlsTransport};

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
 use serde_json::Value;
 use spot_backend::Transport;
 use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions, WakeCard};
@@ -86,9 +87,31 @@ pub struct SurveyedJob {
     /// Its target.
     pub node: Option<String>,
     pub guest: Option<String>,
+    /// Only the host of its guest reports this.
+    pub failure: Option<ReplicationFailure>,
+}
+
+/// The last runs of a replication job have failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReplicationFailure {
+    pub runs: u64,
+    pub last_try: Timestamp,
+    pub error: String,
 }
 
 impl SurveyedJob {
+    /// PVE's schedule for a job that names none.
+    pub const DEFAULT_SCHEDULE: &str = "*/15";
+
+    pub fn vmid(&self) -> Option<spot_model::Vmid> {
+        self.guest.as_ref()?.parse().ok().map(spot_model::Vmid)
+    }
+
+    pub fn target<'a>(&self, seen: &'a spot_model::Observation) -> Option<&'a HostName> {
+        let node = self.node.as_ref()?;
+        seen.hosts.iter().find(|(_, observed)| observed.node == *node).map(|(host, _)| host)
+    }
+
     /// The job's guest, if the HA manager would start it from an old replica after a failure. The
     /// replica grows old if no window ever wakes the target of the job.
     pub fn ha_guest_with_old_replica(
@@ -99,7 +122,7 @@ impl SurveyedJob {
         if target_has_windows {
             return None;
         }
-        let vmid = spot_model::Vmid(self.guest.as_ref()?.parse().ok()?);
+        let vmid = self.vmid()?;
         let state = seen.guests.get(&vmid)?.ha.as_deref()?;
         (state != "ignored").then_some(vmid)
     }
@@ -295,6 +318,15 @@ impl Survey {
         Ok(self.list(to, "/cluster/replication").await?.iter().map(job).collect())
     }
 
+    /// The replication jobs of the guests on one node, with their failures.
+    pub async fn replications_of(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> SurveyResult<Vec<SurveyedJob>> {
+        Ok(self.list(to, &format!("/nodes/{node}/replication")).await?.iter().map(job).collect())
+    }
+
     /// Hardware addresses of a guest's network cards.
     pub async fn guest_macs(&self, to: &HostName, guest_path: &str) -> SurveyResult<Vec<Mac>> {
         let path = format!("{guest_path}/config");
@@ -378,12 +410,20 @@ fn job(entry: &Value) -> SurveyedJob {
     let enabled = scalar(entry, "enabled").and_then(|value| value.flag()).unwrap_or(true);
     SurveyedJob {
         id: text(entry, "id").unwrap_or_default(),
-        // PVE's default schedule for replication.
-        schedule: text(entry, "schedule").unwrap_or_else(|| "*/15".into()),
+        schedule: text(entry, "schedule").unwrap_or_else(|| SurveyedJob::DEFAULT_SCHEDULE.into()),
         enabled: enabled && !disabled,
         node: text(entry, "target"),
         guest: text(entry, "guest"),
+        failure: replication_failure(entry),
     }
+}
+
+fn replication_failure(entry: &Value) -> Option<ReplicationFailure> {
+    Some(ReplicationFailure {
+        runs: number(entry, "fail_count").filter(|runs| *runs > 0)?,
+        last_try: Timestamp::from_second(number(entry, "last_try")?.try_into().ok()?).ok()?,
+        error: text(entry, "error")?.trim().to_owned(),
+    })
 }
 
 /// `net0: virtio=BC:24:11:00:00:01,bridge=vmbr0`, and `hwaddr=` in a container's.

@@ -337,6 +337,9 @@ pub struct GuestFile {
     /// Hosts that have a replica of its local disks.
     #[serde(default)]
     pub replicated_to: BTreeSet<HostName>,
+    /// The error with which every further run of its replication fails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replication_error: Option<String>,
     /// The hosts on which it starts, for a cause that no configuration shows; all by default.
     #[serde(default)]
     pub starts_on: Option<BTreeSet<HostName>>,

@@ -26,6 +26,7 @@ mod prices;
 mod recorded;
 mod reference;
 mod released_fields;
+mod replication;
 mod screens;
 mod secrets;
 mod sentences;

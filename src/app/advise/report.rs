@@ -75,6 +75,13 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
     commands
         .extend(advice.mounts_to_end(home).into_iter().map(|(_, host, command)| (host, command)));
     commands.extend(advice.startup_commands(home));
+    commands.extend(
+        review
+            .summary
+            .replications
+            .iter()
+            .filter_map(|conflict| Some((conflict.host.clone(), conflict.command.clone()?))),
+    );
 
     commands.sort_by(|(left, _), (right, _)| left.cmp(right));
     commands

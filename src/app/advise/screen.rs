@@ -359,6 +359,10 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
         remarks.extend(advice.votes.sentences.iter().cloned());
     }
     remarks.extend(spare_vote_remark(home));
+    remarks.extend(review.summary.replications.iter().map(|conflict| {
+        let sentence = spot_messages::with_capital(&conflict.sentence);
+        format!("{sentence}. To avoid that, {}.", conflict.remedy())
+    }));
 
     remarks.extend(trial_remarks(console, home, review));
     if !advice.doors.is_empty() {

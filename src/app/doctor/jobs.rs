@@ -1,18 +1,13 @@
 //! PVE's own functions that a sleeping host would miss or disturb: high availability, replication,
 //! backups, and storages served by a host that may sleep.
 
-use std::time::Duration;
-
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
-use spot_messages::{list, phrase};
-use spot_model::calendar_event::CalendarEvent;
+use spot_messages::list;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::checks::undeclared_storages;
 use spot_planner::plan::reports::hibernated_backups;
 use spot_planner::plan::{
-    VoteOutlook, is_on_at, missed, moved_from_node, plan_without_journal, sleeps_through,
+    VoteOutlook, missed, moved_from_node, plan_without_journal, sleeps_through,
     voters_without_journal,
 };
 use spot_planner::reasons::foreign_backups::ForeignBackups;
@@ -20,6 +15,7 @@ use spot_policy::{Policy, Serves};
 
 use super::backups::JOBS_NOT_LISTED;
 use super::quorum::HOW_VOTES_ARE_READ;
+use super::replication::replication;
 use super::{DoctorContext, DoctorFindings, FindingState, answer_to};
 
 pub(super) async fn jobs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
@@ -115,99 +111,6 @@ async fn high_availability(
             "try again",
         ),
     }
-}
-
-/// The host that PVE calls `node`, if its policy lets it sleep.
-fn sleeper_of_node<'a>(doctor: &'a DoctorContext<'_>, node: &str) -> Option<&'a HostName> {
-    let (name, _) = doctor.seen.hosts.iter().find(|(_, observed)| observed.node == node)?;
-    doctor.hosts_that_may_sleep().contains(&name).then_some(name)
-}
-
-async fn replication(
-    doctor: &DoctorContext<'_>,
-    policy: &Policy,
-    voters: &VoteOutlook,
-    api_host: &HostName,
-    findings: &mut DoctorFindings,
-) {
-    let mut results =
-        findings.start("replication", "GET /cluster/replication, against the policies");
-    let jobs = match doctor.survey.replications(api_host).await {
-        Ok(jobs) => jobs,
-        Err(why) => {
-            results.unknown(format!("replication jobs are not known: {why}"), "try again");
-            return;
-        }
-    };
-
-    let mut collides = false;
-    for job in jobs.iter().filter(|job| job.enabled) {
-        let Some(target) = job.node.as_deref().and_then(|node| sleeper_of_node(doctor, node))
-        else {
-            continue;
-        };
-        if is_on_for_every_run(policy, voters, target, &job.schedule, doctor.seen.at.civil) {
-            continue;
-        }
-
-        collides = true;
-        let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
-        if let Some(guest) = job.ha_guest_with_old_replica(&doctor.seen, has_windows) {
-            results.warning(
-                phrase!(ADVISE, "old_replica", guest, host = target),
-                phrase!(ADVISE, "old_replica/remedy", host = target),
-            );
-            continue;
-        }
-
-        let guest = job.guest.as_deref().unwrap_or("a guest");
-        results.warning(
-            format!(
-                "guest {guest} is replicated to {target} (`{}`); while {target} is off, PVE mails \
-                 each failure",
-                job.schedule
-            ),
-            format!(
-                "let it run inside a window of {target}{}: pvesr update {} --schedule '…'",
-                window_names(policy, target),
-                job.id
-            ),
-        );
-    }
-
-    if !collides {
-        results.good("no replication runs while its target may be off");
-    }
-}
-
-/// Whether `host` is on at the next run of a schedule, and at all runs in the week after that.
-fn is_on_for_every_run(
-    policy: &Policy,
-    voters: &VoteOutlook,
-    host: &HostName,
-    schedule: &str,
-    now: Timestamp,
-) -> bool {
-    const WEEK: Duration = Duration::from_hours(7 * 24);
-    let Some(event) = CalendarEvent::parse(schedule) else { return false };
-    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
-    let end = event.next_after(now, &zone).unwrap_or(now) + WEEK;
-    event
-        .runs_after(now, &zone)
-        .take_while(|at| *at <= end)
-        .all(|at| is_on_at(policy, voters, host, at))
-}
-
-/// The names of the policies that cover `host`, in brackets for a sentence; empty if there are
-/// none.
-fn window_names(policy: &Policy, host: &HostName) -> String {
-    let names: Vec<&str> = policy
-        .rules()
-        .iter()
-        .filter(|rule| rule.hosts.contains(host))
-        .map(|rule| rule.name.as_str())
-        .collect();
-    if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) }
 }
 
 fn backups(
@@ -400,29 +303,4 @@ fn reported_addresses(doctor: &DoctorContext<'_>, host: &HostName) -> Vec<String
         addresses.extend(evidence.conf.addresses.get(node).into_iter().flatten().cloned());
     }
     addresses
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_replication_is_fine_if_all_its_runs_are_inside_the_windows_of_its_target() {
-        let policy = spot_policy::text::must_read(
-            "
-timezone: Europe/Berlin
-hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
-policies: [{ name: office, hosts: [host2], run: [{ from: '0 8 * * Mon-Fri', for: 10h }] }]
-",
-        );
-        let voters = VoteOutlook::default();
-        let host = "host2".into();
-        let now = "2026-11-23T10:00:00Z".parse().unwrap();
-
-        for (schedule, fits) in [("mon..fri 9..17:00/15", true), ("12:00", false), ("*/15", false)]
-        {
-            let found = is_on_for_every_run(&policy, &voters, &host, schedule, now);
-            assert_eq!(found, fits, "{schedule}");
-        }
-    }
 }

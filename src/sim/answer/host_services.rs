@@ -106,6 +106,10 @@ pub(super) fn replications(
                 job["last_try"] = json!(world.now().as_second() - 300);
                 job["fail_count"] = json!(0);
                 job["duration"] = json!(2.5);
+                if let Some(error) = replication_error(context, guest, target) {
+                    job["fail_count"] = json!(3);
+                    job["error"] = json!(error);
+                }
                 if running == Some(target) {
                     job["pid"] = json!(4_000 + vmid.0);
                 }
@@ -114,6 +118,25 @@ pub(super) fn replications(
         }
     }
     jobs
+}
+
+/// The error of a job's last run. That of a sleeping target stays until the first run after its
+/// boot.
+fn replication_error<'a>(
+    context: &RequestContext,
+    guest: &'a Guest,
+    target: &spot_model::HostName,
+) -> Option<&'a str> {
+    const FIRST_RUN_AFTER_SECONDS: u64 = 600;
+
+    let world = &context.world;
+    let was_off = !world.sees(&guest.host, target)
+        || world.hosts[target].uptime_seconds(world.now()) < FIRST_RUN_AFTER_SECONDS;
+    if was_off {
+        Some("command '/usr/bin/ssh -- pvesr prepare-local-job' failed: exit code 255")
+    } else {
+        guest.replication_error.as_deref()
+    }
 }
 
 /// A host without Ceph lacks its binaries.

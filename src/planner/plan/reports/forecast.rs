@@ -19,7 +19,7 @@ use crate::plan::placement::evacuation::{
     Departure, departure_without_target, intrinsic_obstacle, may_stop,
 };
 use crate::plan::placement::staying::{lasting_need, only_always_on};
-use crate::reasons::obstacle::{missing_rule_remedy, would_shutdown_help};
+use crate::reasons::obstacle::{may_restart, missing_rule_remedy, would_shutdown_help};
 use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -125,6 +125,18 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     };
 
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops, remedy })
+}
+
+/// Whether `spot` will migrate a guest to `host` some day while it runs, as far as is known.
+pub fn migrates_to(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+    let ctx = &ctx.cached_only();
+    let host_sleeps = tier_allows_sleep(ctx.policy, &guest.host);
+    let hosts = targets(ctx, guest, host_sleeps).filter(|target| *target == host);
+    let runs = true;
+
+    may_have_to_move(ctx.policy, guest)
+        && may_restart(guest, runs).is_ok()
+        && intrinsic_obstacle(ctx, guest, hosts).is_none()
 }
 
 /// How a guest that a person asks for would keep `host` on after its lease, if it might.
