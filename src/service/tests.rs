@@ -65,6 +65,7 @@ struct FakeCluster {
     drops_requests: Cell<bool>,
     /// The one privilege of the token, if its rights are known.
     privilege: Cell<Option<&'static str>>,
+    send_errors: SendErrors,
 }
 
 fn start() -> Moment {
@@ -86,6 +87,7 @@ impl FakeCluster {
             written_before: RefCell::default(),
             drops_requests: Cell::new(false),
             privilege: Cell::new(None),
+            send_errors: SendErrors::new(),
         }
     }
 
@@ -108,7 +110,7 @@ impl Backend for FakeCluster {
     fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}
 
     fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
-        SendErrors::new()
+        self.send_errors.clone()
     }
 
     async fn observe(&mut self, _questions: &[Question]) -> Observation {

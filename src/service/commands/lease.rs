@@ -7,7 +7,7 @@ use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{CommandTag, Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
-use spot_planner::reasons::{ActivePause, idle, pauses};
+use spot_planner::reasons::{ActivePause, idle, pauses, sender};
 use spot_policy::{HostSettings, LONGEST_LEASE};
 
 use super::instructions::until_phrase;
@@ -187,7 +187,21 @@ impl CommandContext<'_> {
         if let Some(warning) = warning {
             accepted.sentences.insert(0, warning);
         }
+        accepted.sentences.extend(self.sender_warning(name));
         Ok(accepted)
+    }
+
+    /// The warning for a host that is off, and that `spot` has no means to wake.
+    fn sender_warning(&self, name: &HostName) -> Option<Text> {
+        if self.seen.is_member(name) {
+            return None;
+        }
+
+        let why = sender::why_unreachable(&self.facts()?, name)?;
+        Some(Text::from(format!(
+            "no wake-up packet can be sent to {name} ({why}); it stays off until that is fixed, or \
+             until you switch it on manually"
+        )))
     }
 
     /// Accepts a lease that begins now and ends at `until`.
@@ -204,10 +218,15 @@ impl CommandContext<'_> {
         if self.ledger.test_wakes.contains_key(name) {
             accepted.add(self.cancel_test_wake(name, &lease.by));
         }
+        let sender_warning = self.sender_warning(name);
         accepted.add(match host.tier {
             Tier::Low => Accepted::saying(format!("{name} is always on").into()),
+            Tier::Medium | Tier::High if sender_warning.is_some() => {
+                Accepted::saying(format!("this requests {name} until {until:.0}").into())
+            }
             Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
+        accepted.sentences.extend(sender_warning);
 
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);

@@ -231,3 +231,20 @@ async fn the_remedy_of_a_refused_test_wake_ends_all_requests() {
         assert!(reply.starts_with("taken"), "{reply}");
     }
 }
+
+#[tokio::test]
+async fn a_request_for_a_host_that_cannot_be_woken_is_accepted_with_a_warning() {
+    let mut booking = up("host3");
+    if let Command::Up { from, .. } = &mut booking {
+        *from = Some(start().civil + Duration::from_hours(5));
+    }
+
+    for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }, booking] {
+        let mut home = Fixture::started(Mode::Act).await;
+        home.service.backend.send_errors.insert("host3".into(), "eno1 has no link".into());
+
+        let reply = reply_text(home.ask(command).await.0);
+        assert!(reply.starts_with("taken") || reply.starts_with("shown"), "{reply}");
+        assert!(reply.contains("eno1 has no link") && !reply.contains("will be on"), "{reply}");
+    }
+}
