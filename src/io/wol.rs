@@ -131,6 +131,8 @@ struct Interfaces {
     links: BTreeMap<String, EthernetLink>,
     /// The interfaces without a carrier. The kernel drops their packets and reports no error.
     unplugged: BTreeSet<String>,
+    /// Those of them that have an IPv4 address.
+    unplugged_with_address: BTreeSet<String>,
 }
 
 impl Interfaces {
@@ -148,6 +150,9 @@ impl Interfaces {
 
             let name = interface.interface_name;
             if !flags.intersects(InterfaceFlags::IFF_RUNNING | InterfaceFlags::IFF_LOWER_UP) {
+                if interface.address.is_some_and(|address| address.as_sockaddr_in().is_some()) {
+                    interfaces.unplugged_with_address.insert(name.clone());
+                }
                 interfaces.unplugged.insert(name);
                 continue;
             }
@@ -196,6 +201,11 @@ pub fn interfaces() -> Result<Vec<String>, String> {
     let names: BTreeSet<String> =
         Interfaces::list()?.sources.into_iter().map(|source| source.interface).collect();
     Ok(names.into_iter().collect())
+}
+
+/// The interfaces that are up, but have no link.
+pub fn unplugged_interfaces() -> BTreeSet<String> {
+    Interfaces::list().map(|interfaces| interfaces.unplugged).unwrap_or_default()
 }
 
 fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {

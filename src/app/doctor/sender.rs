@@ -113,6 +113,8 @@ struct Route<'a> {
     in_subnet: Vec<String>,
     /// The local interfaces that can send a broadcast by UDP.
     with_ipv4: &'a [String],
+    /// The interface that would carry the packets, if it has no link.
+    unplugged: Option<String>,
 }
 
 impl<'a> Route<'a> {
@@ -138,7 +140,17 @@ impl<'a> Route<'a> {
             .filter(|subnet| subnet.own_address.is_ipv6() || with_ipv4.contains(&subnet.interface))
             .map(|subnet| subnet.interface)
             .collect();
-        Route { name, host, addresses, in_subnet, with_ipv4 }
+
+        let without_link = wol::unplugged_interfaces();
+        let own_subnets = addresses.iter().filter_map(|address| Subnet::around(*address));
+        let unplugged = host
+            .wake
+            .interface
+            .iter()
+            .cloned()
+            .chain(own_subnets.map(|subnet| subnet.interface))
+            .find(|interface| without_link.contains(interface));
+        Route { name, host, addresses, in_subnet, with_ipv4, unplugged }
     }
 
     fn sends_through(&self, interface: &String) -> bool {
@@ -152,6 +164,10 @@ impl<'a> Route<'a> {
     fn remedy(&self) -> String {
         let name = self.name;
         let by_udp = self.in_subnet.iter().find(|interface| self.with_ipv4.contains(interface));
+        if let (None, Some(interface)) = (by_udp, &self.unplugged) {
+            return format!("{interface} has no link; check its cable and the port of the switch");
+        }
+
         let remedy = match (by_udp, self.in_subnet.first()) {
             (Some(interface), _) if self.sends_through(interface) => {
                 format!("check `wake:` of {name} in its policy")
@@ -225,6 +241,21 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_interface_without_a_link_needs_a_cable_and_not_an_address() {
+        let route = Route {
+            name: &"host2".into(),
+            host: &HostSettings::default(),
+            addresses: vec![[192, 0, 2, 12].into()],
+            in_subnet: Vec::new(),
+            with_ipv4: &[],
+            unplugged: Some("vmbr0".into()),
+        };
+
+        let remedy = route.remedy();
+        assert!(remedy.contains("cable") && !remedy.contains("address"), "{remedy}");
+    }
+
+    #[test]
     fn packets_into_another_network_are_reported_with_what_would_work() {
         for (named, relay, with_ipv4, in_subnet, expected) in [
             (None, None, "vmbr0", Some("vmbr0"), None),
@@ -243,6 +274,7 @@ mod tests {
                 addresses: vec![[192, 0, 2, 12].into()],
                 in_subnet: in_subnet.into_iter().map(str::to_owned).collect(),
                 with_ipv4: &[with_ipv4.to_owned()],
+                unplugged: None,
             };
 
             match (route.misses_subnet().map(|warning| warning.remedy), expected) {

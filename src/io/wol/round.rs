@@ -164,6 +164,10 @@ fn why_no_interface(target: &WolTarget, interfaces: &Interfaces) -> String {
             format!("the interface {name} has no link")
         }
         Some(name) => format!("the interface {name} is not there, or not up"),
+        None if !interfaces.unplugged_with_address.is_empty() => {
+            let names: Vec<_> = interfaces.unplugged_with_address.iter().cloned().collect();
+            format!("there is no link on {}", names.join(" or "))
+        }
         None => "no network interface is up and has an IPv4 address; without one, name the \
                  interface in `wake.interface`"
             .to_owned(),
