@@ -1155,3 +1155,25 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
     let guests: Vec<_> = home.host3().leases.iter().filter_map(|lease| lease.guest).collect();
     assert_eq!(guests, [Vmid(202)]);
 }
+
+#[tokio::test]
+async fn a_new_guest_that_gets_its_name_and_size_is_not_logged_as_deleted() {
+    use spot_model::{GuestKind, ObservedGuest, RunState, Vmid};
+
+    for (first_name, is_replaced) in [("VM 140", false), ("mail", true)] {
+        let mut home = Fixture::started(Mode::Act).await;
+        let mut entries = Vec::new();
+        for (name, mib) in [(first_name, 512), ("wiki", 2048)] {
+            let guest = ObservedGuest {
+                name: Some(name.into()),
+                memory_bytes: Some(mib << 20),
+                ..ObservedGuest::plain(GuestKind::Vm, "host1".into(), RunState::Stopped)
+            };
+            home.service.backend.guests = vec![(Vmid(140), guest)];
+            entries.extend(home.later(30).await);
+        }
+
+        let deleted = Entry::GuestGone { guest: Vmid(140) }.to_string();
+        assert_eq!(entries.contains(&deleted), is_replaced, "{entries:?}");
+    }
+}

@@ -66,7 +66,7 @@ impl ChangeDetector<'_> {
         self.note_deleted_guests();
         let guests = self.seen.guests.iter().filter(|(_, observed)| !observed.template);
         for (guest, observed) in guests.clone() {
-            if is_another_guest(self.ledger.guest(*guest), observed) {
+            if is_another_guest(*guest, self.ledger.guest(*guest), observed) {
                 self.note(Entry::GuestGone { guest: *guest });
             }
         }
@@ -435,8 +435,12 @@ fn has_new_name_or_size(record: &GuestRecord, observed: &ObservedGuest) -> bool 
 }
 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)
-fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
-    let renamed = observed.name.is_some() && record.name.is_some() && observed.name != record.name;
+fn is_another_guest(vmid: Vmid, record: &GuestRecord, observed: &ObservedGuest) -> bool {
+    // While PVE creates a guest, it shows such a name and a default size.
+    let is_placeholder = |name: &str| name == format!("VM {vmid}") || name == format!("CT{vmid}");
+    let renamed = observed.name.is_some()
+        && observed.name != record.name
+        && record.name.as_deref().is_some_and(|name| !is_placeholder(name));
     let resized = observed
         .memory_bytes
         .zip(record.memory_bytes)
