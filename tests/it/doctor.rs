@@ -562,3 +562,14 @@ policies:
     }
     assert!(!out.contains("cannot back up guest 131"), "spot resumes that one\n{out}");
 }
+
+#[test]
+fn the_command_for_all_permissions_includes_those_for_hibernation() {
+    let world = WORLD.replace(
+        "host: host1, disks: [{ storage: nas }], ha: started",
+        "host: host2, disks: [{ storage: nas }]",
+    );
+
+    let (_, out, _) = faulty_home(&world).spot(&["doctor", "--json"]);
+    assert!(out.contains("`spot rights --hibernate nas"), "{out}");
+}

@@ -157,13 +157,21 @@ async fn report_missing(
         results.fault(
             format!("the API token lacks {} on {path} ({})", names.join(" "), uses.join("; ")),
             format!(
-                "on any host (`spot rights {}` prints the commands for all permissions):{}",
-                scope.sleepers.join(" "),
+                "on any host (`{}` prints the commands for all permissions):{}",
+                rights_command(&scope),
                 account.grant_commands(role, &path, &names)
             ),
         );
         results.covers(BlockCode::RightMissing);
     }
+}
+
+/// The `spot rights` that grants all of `scope`.
+fn rights_command(scope: &RightsScope) -> String {
+    let storages = scope.states.iter().flatten().flat_map(|storage| ["--hibernate", storage]);
+    let hosts = scope.sleepers.iter().map(String::as_str);
+
+    ["spot rights"].into_iter().chain(storages).chain(hosts).collect::<Vec<_>>().join(" ")
 }
 
 /// The rights that `scope` needs and the token lacks. With `only_reading`, only the rights to read
