@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use spot_yaml::diagnostic::Diagnostic;
+use spot_yaml::diagnostic::{Diagnostic, FaultKind};
 
 use super::keys::{FILE, Form};
 
@@ -19,8 +19,11 @@ const CREDENTIAL_WORDS: &str = "deploy key token password page ntfy url smtp mqt
 /// A word longer than this counts as quoted even if it is only a part of a word in the file,
 /// because a sentence may shorten a value.
 const LONGEST_CHANCE_MATCH: usize = 7;
+/// A longer word was hardly meant as a key.
+const LONGEST_KEY: usize = 20;
 
 pub(super) struct Redactor<'a> {
+    text: &'a str,
     /// The file without its comments.
     settings: String,
     /// The words that may be shown although the file has them.
@@ -42,18 +45,50 @@ impl<'a> Redactor<'a> {
             .flat_map(words)
             .collect();
         let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
-        Redactor { settings, harmless }
+        Redactor { text, settings, harmless }
     }
 
     pub(super) fn fault(&self, fault: Diagnostic) -> Diagnostic {
-        let mut path: Vec<&str> = fault.path.split('.').map(known_key).collect();
-        path.dedup_by(|step, before| [*step, *before] == ["…"; 2]);
-        let path = path.join(".");
+        let mut steps: Vec<&str> = fault.path.split('.').map(known_key).collect();
+        let harmless_key = self.harmless_unknown_key(&fault);
+        if let (Some(key), Some(last)) = (harmless_key, steps.last_mut()) {
+            *last = key;
+        }
+        steps.dedup_by(|step, before| [*step, *before] == ["…"; 2]);
+        let path = steps.join(".");
 
-        let whole_path = format!("`{}`", fault.path);
-        let known_path = format!("`{path}`");
-        let message = self.sentence(&fault.message.replace(&whole_path, &known_path));
-        Diagnostic { path, message, help: self.sentence(&fault.help), ..fault }
+        let message = match harmless_key {
+            Some(key) => format!("unknown key `{key}`"),
+            None => {
+                let whole_path = format!("`{}`", fault.path);
+                self.sentence(&fault.message.replace(&whole_path, &format!("`{path}`")))
+            }
+        };
+
+        // Where the key itself is masked, only its column shows which one is meant.
+        let place = match steps[..] {
+            ["…"] => format!("column {}", fault.column),
+            [.., "…"] => format!("{path} (column {})", fault.column),
+            _ => path,
+        };
+        Diagnostic { path: place, message, help: self.sentence(&fault.help), ..fault }
+    }
+
+    /// The key of an error about an unknown key, if it cannot be a secret. It is then a plain word
+    /// that resembles a known key, consists of known words, or begins a line at the top level.
+    fn harmless_unknown_key(&self, fault: &Diagnostic) -> Option<&'a str> {
+        let key = self.text.get(fault.span.clone())?;
+        let is_plain = key.len() <= LONGEST_KEY
+            && key.bytes().all(|byte| byte.is_ascii_lowercase() || b"_-".contains(&byte));
+        let is_meant_as_key = match fault.kind {
+            FaultKind::MisspeltKey => true,
+            FaultKind::UnknownKey => {
+                fault.column == 1 || words(key).all(|word| self.harmless.contains(word))
+            }
+            FaultKind::DuplicateKey | FaultKind::Other => false,
+        };
+
+        (is_plain && is_meant_as_key).then_some(key)
     }
 
     /// `sentence` with `…` in place of every part that may come from the file.
@@ -232,7 +267,9 @@ page:
                 "token:abc,",
                 "the space after the colon is missing",
             ),
-            ("every:", "evrey:", "5: signals.…: unknown key `…`; did you mean `every`?"),
+            ("every:", "evrey:", "5: signals.….evrey: unknown key `evrey`; did you mean `every`?"),
+            ("page:", "webui:", "7: webui: unknown key `webui`"),
+            ("every:", "abcdef:", "5: signals.… (column 68): unknown key `…`"),
             ("127.0.0.1:8010", "!$%&", "spot.yaml:8: page.listen: "),
             ("env: CARGO_PKG_NAME }\ns", "file: abc }\ns", "3: `token.file`: … does not exist"),
         ] {
