@@ -13,6 +13,8 @@ use spot_io::policy_source::read_folder;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, ParsedPolicy, PolicyFile, Severity, read};
 
+use crate::fixture::Home;
+
 /// The tables below replace parts of this text.
 const HOME: &str = r#"timezone: Europe/Berlin
 hosts:
@@ -154,6 +156,59 @@ fn unambiguous_notations_are_accepted() {
         for new in *others {
             assert!(policy(written(old, new)) == plain, "`{new}` is not read as `{old}`");
         }
+    }
+}
+
+/// Further settings for [`HOME`]: a part of it, and two replacements with the same meaning.
+const FURTHER: &[(&str, &str, &str)] = &[
+    ("office,", "office, when: presence = alice,", "office, when: presence == Alice,"),
+    ("office,", "office, when: presence = alice,", "office, when: presence = Alice's iPhone 15,"),
+    ("office,", "office, rest_when: mains = battery,", "office, rest_when: mains = BATTERY,"),
+    ("enforce: true", "wake: { proven: true }", "wake: { proven: yes }"),
+    ("enforce: true", "watts: 48.5, ahead: auto", "watts: '48,5 W', ahead: Auto"),
+    ("enforce: true", "starts_a_day: 3", "starts_a_day: '3'"),
+    ("prefer: [host2]", "otherwise: keep-awake", "otherwise: Keep_Awake"),
+    ("prefer: [host2]", "needs: alice", "needs: daily"),
+    ("timezone", "timezone", "\u{feff}timezone"),
+];
+
+#[test]
+fn the_bundle_of_every_accepted_spelling_loads_and_names_nobody() {
+    let world = "
+hosts: [{ name: host1, votes: 2, always_on: true }, { name: host2, mac: 'a8:a1:59:00:00:02' }]
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555' }]";
+    let home = Home::of(world, HOME);
+    let bundled = |text: &str| {
+        home.write("policies/home.yaml", text);
+        let file = home.path("bundle.json");
+        let (code, output) = home.run(&["history", "--bundle", &file.display().to_string()]);
+        assert_eq!(code, 0, "{output}");
+
+        let bundle: serde_json::Value =
+            serde_json::from_str(&home.read("bundle.json")).expect("JSON");
+        std::fs::remove_file(file).expect("the bundle was written");
+        let copy = bundle["policies"][0].to_string();
+        for name in ["host2", "gpu", "web", "office", "presence", "alice", "daily", "a8"] {
+            assert!(!copy.to_lowercase().contains(name), "{name} is in {copy}");
+        }
+
+        let ParsedPolicy { policy, faults, .. } = reading(copy);
+        policy.unwrap_or_else(|| panic!("{faults:?} in the bundle of {text}"))
+    };
+
+    let plain = bundled(HOME);
+    for (old, others) in READ {
+        for new in *others {
+            assert!(bundled(&written(old, new)) == plain, "`{new}` is not bundled as `{old}`");
+        }
+    }
+    for (old, usual, other) in FURTHER {
+        let expected = bundled(&written(old, usual));
+        assert!(old == usual || expected != plain, "`{usual}` is dropped");
+        assert!(bundled(&written(old, other)) == expected, "`{other}` is not bundled as `{usual}`");
+    }
+    for (old, new, _) in DOUBTED {
+        bundled(&written(old, new));
     }
 }
 

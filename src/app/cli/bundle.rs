@@ -16,6 +16,7 @@
 //! and `entries` (the newest of the journal) for reading. Fields may be added, never renamed.
 
 mod doors;
+mod policy;
 mod shapes;
 mod snapshot;
 
@@ -334,7 +335,9 @@ impl Bundle {
             .files
             .files
             .iter()
-            .filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok())
+            .filter_map(|file| {
+                serde_yaml::from_str::<Value>(file.text.trim_start_matches('\u{feff}')).ok()
+            })
             .map(|mut file| {
                 snapshot::resolve_names(&mut file, input.seen);
                 anonymiser.filter_policy(&file)

@@ -11,7 +11,6 @@ use serde_json::{Map, Value};
 use spot_model::{HostName, Mac, PACKET};
 use spot_planner::plan::constraints::inhibit::STAY_TAG;
 use spot_policy::crontab::Crontab;
-use spot_policy::schema::schema;
 use spot_policy::{scalars, zones};
 use spot_story::copy::{NameKind, is_word};
 
@@ -19,7 +18,7 @@ use spot_story::copy::{NameKind, is_word};
 pub enum Shape {
     NumberOrBool,
     Time,
-    /// A cron expression, a date, a duration, a size: digits, names of days and months, units.
+    /// A cron expression, a date or a duration: digits, names of days and months, units.
     Schedule,
     Zone,
     /// The name of a signal, an operator, and a number or a word.
@@ -41,7 +40,6 @@ use Shape::{
 };
 
 const HOST: Shape = Named(NameKind::Host);
-const AMOUNT: Shape = Either(&[NumberOrBool, Schedule]);
 
 const BLOCKS: Shape =
     List(&Fields(&[("code", Word), ("host", HOST), ("guest", NumberOrBool), ("until", Time)]));
@@ -192,9 +190,6 @@ pub const ENTRY: Shape = Fields(&[
     ),
 ]);
 
-/// Longer texts are no schedules.
-const LONGEST_SCHEDULE: usize = 48;
-
 /// Values of signals that identify nobody. A replay needs those of a UPS to recognise an outage.
 const COMMON_SIGNAL_VALUES: [&str; 7] =
     ["battery", "on_battery", "online", "on", "off", "true", "false"];
@@ -244,99 +239,6 @@ impl Anonymiser {
         HostName::new(self.alias(NameKind::Host, host.as_str()))
     }
 
-    /// The parts of a policy file that cannot hold a secret, by the schema of policies: names that
-    /// it defines are replaced, and other texts are kept if they are keywords or amounts.
-    pub fn filter_policy(&mut self, file: &Value) -> Value {
-        let schema = schema();
-        self.filter_by_schema(&schema, &schema["$defs"], file).unwrap_or(Value::Null)
-    }
-
-    fn filter_by_schema(
-        &mut self,
-        schema: &Value,
-        definitions: &Value,
-        value: &Value,
-    ) -> Option<Value> {
-        if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
-            return match shape_of_definition(name) {
-                Some(shape) => self.filter_by_shape(&shape, value),
-                None => self.filter_by_schema(&definitions[name], definitions, value),
-            };
-        }
-
-        // A field with several types, such as `watts`, may be a mapping or a single number.
-        let is_scalar_form = schema["type"].is_array() && !value.is_object();
-        if !is_scalar_form && schema["properties"].is_object() {
-            return self.filter_properties(schema, definitions, value.as_object()?);
-        }
-
-        // The only mapping of a policy whose keys are free is `hosts`.
-        let host_schema = &schema["additionalProperties"];
-        if host_schema.is_object()
-            && let Some(hosts) = value.as_object()
-        {
-            return Some(self.filter_hosts(host_schema, definitions, hosts));
-        }
-
-        match (value, &schema["items"], schema["anyOf"].as_array()) {
-            (Value::Array(items), item_schema @ Value::Object(_), _) => {
-                let kept = items
-                    .iter()
-                    .filter_map(|item| self.filter_by_schema(item_schema, definitions, item));
-                Some(kept.collect())
-            }
-            (Value::Object(_) | Value::Array(_), _, None) => None,
-            (_, _, Some(alternatives)) => alternatives
-                .iter()
-                .find_map(|schema| self.filter_by_schema(schema, definitions, value)),
-            _ if schema["enum"].is_array() || schema["const"].is_string() => {
-                self.filter_by_shape(&Word, value)
-            }
-            _ => self.filter_by_shape(&AMOUNT, value),
-        }
-    }
-
-    /// The allowed fields of an object whose keys `schema` lists.
-    fn filter_properties(
-        &mut self,
-        schema: &Value,
-        definitions: &Value,
-        given: &Map<String, Value>,
-    ) -> Option<Value> {
-        let mut kept = Map::new();
-        for (key, field_schema) in schema["properties"].as_object()? {
-            if let Some(field) = given.get(key)
-                && let Some(field) = self.filter_by_schema(field_schema, definitions, field)
-            {
-                kept.insert(key.clone(), field);
-            }
-        }
-
-        // An object that has lost a required field would be invalid, so it is left out entirely.
-        // That happens to a password, because the name of its credential is never kept.
-        let is_complete = schema["required"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
-        is_complete.then_some(Value::Object(kept))
-    }
-
-    fn filter_hosts(
-        &mut self,
-        host_schema: &Value,
-        definitions: &Value,
-        hosts: &Map<String, Value>,
-    ) -> Value {
-        let mut kept = Map::new();
-        for (name, host) in hosts {
-            if let Some(host) = self.filter_by_schema(host_schema, definitions, host) {
-                kept.insert(self.alias(NameKind::Host, name), host);
-            }
-        }
-        Value::Object(kept)
-    }
-
     /// A condition with the name of its signal replaced. So is a word that it compares with, which
     /// may be a name too: `presence = alice`.
     fn filter_condition(&mut self, text: &str) -> Option<String> {
@@ -344,13 +246,13 @@ impl Anonymiser {
         let right_side = condition.right_side();
         let (operator, value) = right_side.split_once(' ')?;
 
+        // Conditions compare words regardless of their case.
+        let value = value.to_lowercase();
         let is_number = value.parse::<f64>().is_ok_and(f64::is_finite);
-        let value = if is_number || COMMON_SIGNAL_VALUES.contains(&value) {
-            value.to_owned()
-        } else if is_word(value) {
-            self.alias(NameKind::SignalValue, value)
+        let value = if is_number || COMMON_SIGNAL_VALUES.contains(&value.as_str()) {
+            value
         } else {
-            return None;
+            self.alias(NameKind::SignalValue, &value)
         };
 
         let signal = self.alias(NameKind::Signal, &condition.signal);
@@ -362,7 +264,7 @@ impl Anonymiser {
         self.filter_by_shape(shape, value).unwrap_or(Value::Null)
     }
 
-    fn filter_by_shape(&mut self, shape: &Shape, value: &Value) -> Option<Value> {
+    pub(super) fn filter_by_shape(&mut self, shape: &Shape, value: &Value) -> Option<Value> {
         let text = value.as_str();
         match shape {
             NumberOrBool => (value.is_number() || value.is_boolean()).then(|| value.clone()),
@@ -439,37 +341,7 @@ fn invented_name(kind: NameKind, number: usize) -> String {
     format!("{word}-{number}")
 }
 
-/// The shape for those definitions of the policy schema that need a check or a replacement of their
-/// own.
-fn shape_of_definition(name: &str) -> Option<Shape> {
-    Some(match name {
-        "host" => Named(NameKind::Host),
-        "node" => Named(NameKind::Node),
-        "mac" => Named(NameKind::Mac),
-        "guest" => Named(NameKind::Guest),
-        "tag" => Named(NameKind::Tag),
-        "pool" => Named(NameKind::Pool),
-        "storage" => Named(NameKind::Storage),
-        "group" => Named(NameKind::Group),
-        "policy" => Named(NameKind::Rule),
-        "signal" => Named(NameKind::Signal),
-        "way" => Named(NameKind::Way),
-        "zone" => Zone,
-        "condition" => Condition,
-        _ => return None,
-    })
-}
-
-/// Whether `text` parses as a schedule or an amount. An address never does.
+/// Whether `text` parses as a schedule or a duration. An address never does.
 pub fn is_schedule(text: &str) -> bool {
-    let percent = text.strip_suffix('%').map(str::trim).and_then(|text| text.parse::<u8>().ok());
-    text.len() <= LONGEST_SCHEDULE
-        && (text == "auto"
-            || percent.is_some()
-            || text.parse::<Crontab>().is_ok()
-            || scalars::duration(text).is_ok()
-            || scalars::size(text).is_ok()
-            || scalars::bandwidth(text).is_ok()
-            || scalars::except(text).is_ok()
-            || spot_model::calendar_event::CalendarEvent::parse(text).is_some())
+    text.parse::<Crontab>().is_ok() || scalars::duration(text).is_ok()
 }

@@ -397,10 +397,7 @@ fn an_address_is_not_taken_for_a_schedule() {
     for text in ["192.168.7.13", "a8:a1:59:0d:0e:0f", "2001:db8::7", "hunter2", "ada@example.org"] {
         assert!(!shapes::is_schedule(text), "{text}");
     }
-    for text in ["0 9 * * Sat", "*/5 * * * *", "10h", "12-24", "2026-12-24..2027-01-02", "10 %"] {
-        assert!(shapes::is_schedule(text), "{text}");
-    }
-    for text in ["8 GiB", "auto", "100 MiB/s", "sat 02:30", "02:30"] {
+    for text in ["0 9 * * Sat", "*/5 * * * *", "10h", "sat 02:30", "02:30"] {
         assert!(shapes::is_schedule(text), "{text}");
     }
 }
@@ -420,6 +417,7 @@ fn a_name_in_a_condition_is_replaced() {
     for (condition, expected) in [
         ("presence == alice", "signal-1 = value-1"),
         ("presence != alice", "signal-1 != value-1"),
+        ("presence = Alice", "signal-1 = value-1"),
         ("presence = bob", "signal-1 = value-2"),
         ("mains = battery", "signal-2 = battery"),
         ("builds > 0.5", "signal-3 > 0.5"),
