@@ -31,6 +31,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("ARP replies", "service/door_addresses", "ANSWERS_AT_MOST"),
     ("entries in `ports`", "model/door/reading", "PORT_RANGES_AT_MOST"),
     ("requests that wait", "remote/web/doors", "WAITS_AT_MOST"),
+    ("connections to the socket", "remote/control", "MAX_CONNECTIONS"),
     ("the body of an API request", "remote/web/api/body", "BODY_WITHIN"),
     ("wrong passwords", "remote/web/auth", "FREE_GUESSES"),
     ("a hook", "app/config/reading/hooks", "LONGEST_LIMIT"),
