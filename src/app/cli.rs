@@ -10,6 +10,7 @@ mod bundle;
 mod change;
 mod completions;
 mod demo;
+mod down_all;
 mod job;
 mod manual;
 mod narrow;
@@ -129,6 +130,8 @@ pub enum ClusterCommand {
     /// Switch hosts off, now or later, or stop a guest
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
+    /// Keep a host off for its next window, or for the windows of one day
+    Skip(SkipArgs),
     /// Take back your `spot up`, `spot down` or `spot drain`, or a booking
     Undo(UndoArgs),
     /// Return a host to its schedule: end its drain, or else your `up` and anyone's `down`
@@ -217,8 +220,12 @@ pub struct DrainArgs {
 #[command(group(clap::ArgGroup::new("end").args(["length", "until"])))]
 pub struct DownArgs {
     /// Hosts, as named in the policy. Without --for or --until, they stay off until their next window
-    #[arg(value_name = "HOST", required_unless_present = "guest", value_parser = parse::host)]
+    #[arg(value_name = "HOST", value_parser = parse::host)]
+    #[arg(required_unless_present_any = ["guest", "all"])]
     pub hosts: Vec<HostName>,
+    /// All hosts of the cluster that may sleep, except frozen ones
+    #[arg(long, conflicts_with_all = ["hosts", "guest"])]
+    pub all: bool,
     /// Shut down this guest, which spot has started on request, and end the request
     #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     #[arg(conflicts_with_all = ["hosts", "from", "length", "until"])]
@@ -231,6 +238,16 @@ pub struct DownArgs {
     /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct SkipArgs {
+    /// A host, as named in the policy. It still wakes for backups and upkeep outside its windows
+    #[arg(value_name = "HOST", value_parser = parse::host)]
+    pub host: HostName,
+    /// Skip each window that is still to begin on this day: today, tomorrow, Sat or 2026-11-24
+    #[arg(value_name = "DAY", value_parser = parse::Day::parse)]
+    pub day: Option<parse::Day>,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -506,6 +523,7 @@ fn only_asks_service(command: &ClusterCommand) -> bool {
         | ClusterCommand::History(HistoryArgs { bundle: None, .. })
         | ClusterCommand::Up(_)
         | ClusterCommand::Down(_)
+        | ClusterCommand::Skip(_)
         | ClusterCommand::Undo(_)
         | ClusterCommand::Drain(_)
         | ClusterCommand::Undrain(_)
@@ -530,6 +548,7 @@ fn needs_service_view(command: &ClusterCommand) -> bool {
         command,
         ClusterCommand::Up(_)
             | ClusterCommand::Down(_)
+            | ClusterCommand::Skip(_)
             | ClusterCommand::Undo(_)
             | ClusterCommand::Release(_)
             | ClusterCommand::Drain(_)
@@ -598,6 +617,7 @@ async fn run_cluster_command(
         ClusterCommand::Down(args) => {
             execute(change::down(service, args)?, Wait::from_no_wait_flag(args.no_wait)).await
         }
+        ClusterCommand::Skip(args) => execute(change::skip(service, args)?, Wait::No).await,
         ClusterCommand::Undo(args) => {
             change::undo_each_host(cli, service, args, |host| Command::Undo { host }).await
         }

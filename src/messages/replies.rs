@@ -12,6 +12,11 @@ pub const ROWS: &[Row] = &[
         "your request ends at {until}; if {host} is idle, it will turn off at {off} or later",
         "",
     ),
+    (
+        "up/earlier",
+        "your earlier request for {host} lasts until {end}; to end both: [spot release {host}]",
+        "",
+    ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("down", "{host} will {first}stay off until {until}", ""),
     (
@@ -98,6 +103,11 @@ pub const ROWS: &[Row] = &[
         "own_host",
         "spot itself runs on {host}",
         "to move its guests away: [spot drain {host}]; to let it sleep, move spot to a host that is always on",
+    ),
+    (
+        "no_window",
+        "{host} has no window to skip{when}",
+        "to turn it off now: [spot down {host}]; spot agenda shows its windows",
     ),
     ("booking/cancel", "to take this back: [spot undo {host} --from {from}]", ""),
     ("booking/stays", "{booking} stays; to take it back: [spot undo {host} --from {from}]", ""),

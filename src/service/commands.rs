@@ -29,6 +29,7 @@ mod moved_requests;
 mod numbering;
 mod progress;
 mod release;
+mod skip;
 mod stop_guest;
 mod times;
 mod undo;
@@ -117,6 +118,14 @@ impl Accepted {
         self
     }
 
+    /// The hosts or bookings of one command often have an effect in common.
+    pub(super) fn drop_repeated_sentences(&mut self) {
+        for sentences in [&mut self.sentences, &mut self.afterwards] {
+            let mut said = BTreeSet::new();
+            sentences.retain(|sentence| said.insert(sentence.to_string()));
+        }
+    }
+
     fn add(&mut self, more: Accepted) {
         self.follow.extend(more.follow);
         self.entries.extend(more.entries);
@@ -179,6 +188,7 @@ impl CommandContext<'_> {
             Command::BookOff { hosts, from, until, for_seconds } => {
                 self.book_off(hosts, *from, *until, *for_seconds, by)?
             }
+            Command::Skip { host, day } => self.skip(host, day.as_ref(), by)?,
             Command::CancelBooking { host, from, key } => {
                 self.cancel_booking(host, *from, key.as_deref(), requester)?
             }
@@ -316,7 +326,7 @@ impl CommandContext<'_> {
         match self.seen.gaps.first() {
             Some(gap) if is_blind => Err(CommandReply::refused(
                 format!("spot does not know where this guest is, because it {gap}"),
-                "if its host is off, wake that first with spot up HOST",
+                "if its host is off, turn that on first",
             )),
             Some(_) | None => Ok(()),
         }

@@ -5,6 +5,7 @@
 //! the user's name: the socket gets it from the kernel, so no user can act as another.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -59,6 +60,12 @@ pub enum Command {
         until: Option<Timestamp>,
         #[serde(default)]
         for_seconds: Option<u64>,
+    },
+    /// Books a host off for its next window that has not begun, or for each such window of a day.
+    Skip {
+        host: HostName,
+        #[serde(default)]
+        day: Option<Range<Timestamp>>,
     },
     /// Cancels one booking: that which begins in the minute of `from`, or else the present one.
     CancelBooking {
@@ -208,6 +215,7 @@ impl Command {
             }
             Command::Up { .. }
             | Command::BookOff { .. }
+            | Command::Skip { .. }
             | Command::CancelBooking { .. }
             | Command::StopGuest { .. }
             | Command::Undo { .. }
@@ -232,7 +240,9 @@ impl Command {
     pub fn hosts_to_drain(&self) -> &[HostName] {
         match self {
             Command::Down { hosts, .. } | Command::BookOff { hosts, .. } => hosts,
-            Command::Drain { host, .. } | Command::TestWake { host } => std::slice::from_ref(host),
+            Command::Drain { host, .. }
+            | Command::Skip { host, .. }
+            | Command::TestWake { host } => std::slice::from_ref(host),
             Command::Preview { of } => of.hosts_to_drain(),
             Command::Up { .. }
             | Command::CancelBooking { .. }

@@ -218,6 +218,7 @@ impl<S: Backend> Service<S> {
         for entry in &accepted.entries {
             accepted.sentences.extend(forecast_effects(&facts, &forecast.plan, entry)?);
         }
+        accepted.drop_repeated_sentences();
         Ok((accepted, Some(forecast)))
     }
 

@@ -140,6 +140,7 @@ impl Watch {
             | Command::AnotherHour { .. }
             | Command::ReleaseGuest { .. }
             | Command::BookOff { .. }
+            | Command::Skip { .. }
             | Command::CancelBooking { .. }
             | Command::StopGuest { .. }
             | Command::MakeLink { .. }

@@ -1,14 +1,17 @@
-//! The commands that change something: `up`, `down`, `undo`, `drain`, `undrain`, `release`,
-//! `freeze`, `unfreeze` and `test-wake`.
+//! The commands that change something: `up`, `down`, `skip`, `undo`, `drain`, `undrain`,
+//! `release`, `freeze`, `unfreeze` and `test-wake`.
 
+use anyhow::Context;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::HostName;
-use spot_planner::status::{NextSwitch, Status};
+use spot_planner::status::{NextSwitch, Status, whole_day};
 use spot_remote::control::Query;
 use spot_service::{Command, CommandReply};
 
-use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, Wait, show, without_service};
+use super::{
+    Cli, DownArgs, LeaseArgs, SkipArgs, UndoArgs, UpArgs, Wait, down_all, show, without_service,
+};
 use crate::client;
 use crate::client::command::{Consent, confirm_and_submit, follow, submit};
 use crate::client::target::Target;
@@ -88,6 +91,17 @@ pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
     })
 }
 
+pub fn skip(service: Target<'_>, args: &SkipArgs) -> anyhow::Result<Command> {
+    let times_of = |day| {
+        let zone = service.zone().unwrap_or_else(TimeZone::system);
+        parse::TypedTime::WholeDay(day)
+            .within(&zone)
+            .and_then(|midnight| whole_day(&midnight.to_zoned(zone)))
+            .context("that day is out of range; name one within the next year")
+    };
+    Ok(Command::Skip { host: args.host.clone(), day: args.day.map(times_of).transpose()? })
+}
+
 /// `spot undo` and `spot release`: sends `command_for` each host, or with `--from` cancels its
 /// booking. After a refusal for one host, the other hosts are still tried.
 pub async fn undo_each_host(
@@ -127,7 +141,7 @@ async fn booking_beginnings(
 pub(super) async fn execute(
     cli: &Cli,
     service: Target<'_>,
-    command: Command,
+    mut command: Command,
     wait: Wait,
 ) -> anyhow::Result<Exit> {
     if client::connect_service(service).await?.is_none() {
@@ -135,6 +149,14 @@ pub(super) async fn execute(
             anyhow::bail!("{sentence}; {remedy}");
         }
         return without_service::execute(cli, command, wait).await;
+    }
+
+    if let Some(hosts) = down_all::unnamed_hosts(&mut command) {
+        let status = client::query_service::<Status>(service, Query::Status).await?;
+        *hosts = down_all::choose_hosts(&status.context("the service has stopped meanwhile")?)?;
+        if hosts.is_empty() {
+            return Ok(Exit::Success);
+        }
     }
 
     let submit =

@@ -14,7 +14,7 @@ use crate::terminal::{Exit, output};
 /// The commands by task, in the order of `--help` and of the reference.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("See what is going on", &["status", "why", "plan", "agenda", "history", "quorum"]),
-    ("Switch hosts on and off", &["up", "down", "undo", "release"]),
+    ("Switch hosts on and off", &["up", "down", "skip", "undo", "release"]),
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
     (
         "Set up and check",
@@ -69,10 +69,12 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
             "spot down host3",
             "spot down host3 --for 8h",
             "spot down host3 --from 2026-12-24 --until 2027-01-04",
+            "spot down --all",
             "spot down --guest desktop",
         ],
         DONE,
     ),
+    ("skip", &["spot skip host2", "spot skip host2 tomorrow"], DONE),
     ("undo", &["spot undo host3", "spot undo host3 --from 2026-12-24"], DONE),
     ("release", &["spot release host3"], DONE),
     ("drain", &["spot drain host3", "spot drain host2 host3 -- ./update {host}"], DONE),
@@ -261,7 +263,7 @@ pub fn normalise_args(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
 }
 
 /// Words that a user may know from other programs, each with the command that is suggested for it.
-const SYNONYMS: [(&str, &str); 12] = [
+const SYNONYMS: [(&str, &str); 11] = [
     ("stop", "down"),
     ("shutdown", "down"),
     ("poweroff", "down"),
@@ -270,7 +272,6 @@ const SYNONYMS: [(&str, &str); 12] = [
     ("maintenance", "drain"),
     ("list", "status"),
     ("show", "status"),
-    ("skip", "down"),
     ("cancel", "undo"),
     // `spot why` prints the line that accepts a problem.
     ("accept", "why"),
@@ -280,18 +281,15 @@ const SYNONYMS: [(&str, &str); 12] = [
 const GUEST_TIP: &str = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
 const SCHEDULE_TIP: &str = "`spot agenda` shows the schedule, and `spot advise` helps to change it";
 const LINK_TIP: &str = "for a link that wakes a host, see \"Give the family a link\" in the manual";
-const SKIP_TIP: &str = "`spot down HOST --from tomorrow --for 1d` skips tomorrow";
 const HOLIDAY_TIP: &str =
-    "`spot down HOST --from \"Fri 18:00\" --for 14d` keeps a host off for two weeks";
+    "`spot down --all --from \"Fri 18:00\" --for 14d` keeps the hosts off for two weeks";
 const END_TIP: &str = "`--from` needs an end, as in `spot down HOST --from tomorrow --for 1d`";
-const ALL_TIP: &str = "name each host, as in `spot down host2 host3`; `spot status` lists them";
 const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
 
 /// Words that are no command, each with a tip on where to find what the user may be looking for.
-const TIPS: [(&str, &str); 10] = [
+const TIPS: [(&str, &str); 9] = [
     ("schedule", SCHEDULE_TIP),
     ("link", LINK_TIP),
-    ("skip", SKIP_TIP),
     ("holiday", HOLIDAY_TIP),
     ("saved", SAVINGS_TIP),
     ("start", GUEST_TIP),
@@ -308,7 +306,6 @@ fn tip_for_option(error: &clap::Error) -> Option<&'static str> {
         error.get(ContextKind::Usage).is_some_and(|usage| usage.to_string().contains(" down "));
     match error.kind() {
         ErrorKind::UnknownArgument if option == "--guest" => Some(GUEST_TIP),
-        ErrorKind::UnknownArgument if is_down && option == "--all" => Some(ALL_TIP),
         ErrorKind::MissingRequiredArgument if is_down && option.contains("--until") => {
             Some(END_TIP)
         }

@@ -16,7 +16,7 @@ use spot_service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submissi
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
-use super::{Cli, Wait};
+use super::{Cli, Wait, down_all};
 use crate::client::command::{Consent, ProgressPrinter, Submitted, confirm_and_submit};
 use crate::config::Config;
 use crate::terminal::{Exit, output};
@@ -24,7 +24,7 @@ use crate::{connect, daemon};
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
-pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::Result<Exit> {
+pub(super) async fn execute(cli: &Cli, mut command: Command, wait: Wait) -> anyhow::Result<Exit> {
     check_is_possible(&command, wait)?;
 
     // This process contacts the cluster itself, so it needs the secrets.
@@ -56,6 +56,12 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
     };
     let service_task =
         tokio::task::spawn_local(service.run(InboxReceivers::new(submissions, policies), stop));
+    let stop_service = async move || {
+        drop(halt);
+        service_task.await?;
+        daemon::restore_state_ownership(&config.state);
+        anyhow::Ok(())
+    };
 
     // Commands are judged by the last observation, so the first turn comes before them.
     publications.changed().await?;
@@ -67,6 +73,14 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
         Ok(reply_receiver.await?)
     };
 
+    if let Some(hosts) = down_all::unnamed_hosts(&mut command) {
+        let chosen = down_all::choose_hosts(&publications.borrow().status);
+        match chosen {
+            Ok(chosen) if !chosen.is_empty() => *hosts = chosen,
+            none => return stop_service().await.and(none).map(|_| Exit::Success),
+        }
+    }
+
     let consent = consent(cli, config.mode);
     // Without `--yes` the leases of others stay.
     let command =
@@ -76,9 +90,7 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
 
     // The service is stopped in order even after an error: a wake may have switched a smart plug
     // off, and the stop switches it on again.
-    drop(halt);
-    service_task.await?;
-    daemon::restore_state_ownership(&config.state);
+    stop_service().await?;
 
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 use spot_service::GuestRef;
-pub use time::{TypedTime, booking, start, time};
+pub use time::{Day, TypedTime, booking, start, time};
 
 /// PVE's own limits for VMIDs.
 const VMIDS: std::ops::RangeInclusive<u32> = 100..=999_999_999;

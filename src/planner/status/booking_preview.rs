@@ -128,7 +128,7 @@ impl Preview<'_> {
         let mut sentences = Vec::new();
         for (voter, time) in self.voting_times(&plan.reports.vote_outlook) {
             let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
-            if voter != *host && !more.is_zero() {
+            if !self.is_booked_together(&voter) && !more.is_zero() {
                 let length = about(more);
                 sentences.push(format!(
                     "{voter} will be on for the quorum in place of {host}, for {length}"
@@ -136,6 +136,17 @@ impl Preview<'_> {
             }
         }
         sentences
+    }
+
+    /// Whether the latest command has booked `host` off. Its own preview then says when the quorum
+    /// needs it.
+    fn is_booked_together(&self, host: &HostName) -> bool {
+        let ledger = self.facts.ledger;
+        ledger
+            .host(host)
+            .off_bookings
+            .iter()
+            .any(|booking| Some(booking.number()) == ledger.last_command)
     }
 
     /// For how long each host is on for its vote during the booking.

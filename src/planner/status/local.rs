@@ -1,6 +1,7 @@
 //! Times and guests as the owner reads them: local time, and names in place of numbers.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
@@ -32,6 +33,13 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
         _ => None,
     };
     by_name.into_iter().filter_map(if_unique).collect()
+}
+
+/// The day of `time` in its zone, from midnight to midnight.
+pub fn whole_day(time: &Zoned) -> Option<Range<Timestamp>> {
+    let begins = time.start_of_day().ok()?;
+    let ends = begins.tomorrow().ok()?.start_of_day().ok()?;
+    Some(begins.timestamp()..ends.timestamp())
 }
 
 /// The current time and the time zone; times close to now are shown shorter.

@@ -16,7 +16,7 @@ use super::instructions::describe_pause;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// How many bookings of each kind a host may have.
-const BOOKINGS: usize = 50;
+pub(super) const BOOKINGS: usize = 50;
 /// Times are typed to the minute, so the present minute is not in the past.
 const A_MINUTE: Duration = Duration::from_mins(1);
 const REPLACED: &str = "a new booking replaces it";
@@ -264,7 +264,7 @@ impl CommandContext<'_> {
             .collect()
     }
 
-    fn typed_beginning(&self, booking: &BookingView) -> String {
+    pub(super) fn typed_beginning(&self, booking: &BookingView) -> String {
         booking.typed_beginning(self.policy.and_then(Policy::zone))
     }
 }

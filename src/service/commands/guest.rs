@@ -180,7 +180,7 @@ impl CommandContext<'_> {
         if guest.template {
             return Err(CommandReply::refused(
                 format!("guest {vmid} is a template, which never runs"),
-                "name a guest made from it: spot up --guest NUMBER",
+                "name a guest that was made from it",
             ));
         }
         // A locked guest is not refused: the lease waits until the lock is gone, as a window does.

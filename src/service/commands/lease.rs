@@ -30,12 +30,7 @@ impl CommandContext<'_> {
         seconds: Option<u64>,
     ) -> Result<Option<Timestamp>, CommandReply> {
         let begins = from.unwrap_or(self.now.civil);
-        if begins > self.now.civil + BOOKING_HORIZON {
-            return Err(CommandReply::refused(
-                "a booking can begin within a year at most",
-                "write its date into a policy",
-            ));
-        }
+        self.ensure_within_booking_horizon(begins)?;
 
         let end = match (until, seconds) {
             (None, None) => return Ok(None),
@@ -58,11 +53,23 @@ impl CommandContext<'_> {
             Some(end) if end.duration_since(begins).unsigned_abs() <= LONGEST_LEASE => {
                 Ok(Some(end))
             }
-            Some(_) | None => Err(CommandReply::refused(
-                "that is longer than a year",
-                "give a shorter time, such as --for 30d",
-            )),
+            Some(_) | None => {
+                Err(CommandReply::refused("that is longer than a year", "choose an earlier end"))
+            }
         }
+    }
+
+    pub(super) fn ensure_within_booking_horizon(
+        &self,
+        begins: Timestamp,
+    ) -> Result<(), CommandReply> {
+        if begins > self.now.civil + BOOKING_HORIZON {
+            return Err(CommandReply::refused(
+                "a booking can begin within a year at most",
+                "write its date into a policy",
+            ));
+        }
+        Ok(())
     }
 
     /// `spot up` for a guest, for hosts, or for both.
@@ -231,10 +238,7 @@ impl CommandContext<'_> {
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
         if let Some(end) = later_end {
-            accepted.sentences.push(Text::from(format!(
-                "your earlier request for {name} lasts until {end:.0}; to end both sooner: spot \
-                 release {name}"
-            )));
+            accepted.sentences.push(text!(REPLIES, "up/earlier", host = name, end));
         }
         accepted.sentences.extend(self.overridden_bookings(name, &lease));
         accepted.sentences.extend(self.pause_after_lease(name, until));

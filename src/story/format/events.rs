@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use serde_json::{Map, Value};
 use spot_backend::Clock;
 use spot_model::HostName;
+use spot_planner::status::whole_day;
 use spot_service::Command;
 use spot_sim::Scripted;
 use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
@@ -19,6 +20,7 @@ use crate::times::{self, StoryCalendar};
 const COMMANDS: &[&str] = &[
     "up",
     "down",
+    "skip",
     "undo",
     "release",
     "drain",
@@ -292,6 +294,15 @@ impl StoryDraft {
                 Some(from) => Command::BookOff { hosts, from, until, for_seconds },
                 None => Command::Down { hosts, until, for_seconds, leave_others: false },
             }],
+            "skip" => {
+                if until.is_some() || for_seconds.is_some() {
+                    let help = "leave out `for` and `until`; `from` names the day";
+                    reader.error(&located.place(), "a window is skipped as a whole", help);
+                    return None;
+                }
+                let day = from.and_then(|from| whole_day(&from.to_zoned(calendar.zone.clone())));
+                hosts.into_iter().map(|host| Command::Skip { host, day: day.clone() }).collect()
+            }
             _ => hosts.into_iter().map(|host| host_command(verb, host, from)).collect(),
         };
 
@@ -304,7 +315,7 @@ impl StoryDraft {
     }
 }
 
-/// The command for one host, for any verb except `up` and `down`.
+/// The command for one host, for any verb except `up`, `down` and `skip`.
 fn host_command(verb: &str, host: HostName, from: Option<Timestamp>) -> Command {
     match verb {
         "undo" | "release" if from.is_some() => Command::CancelBooking { host, from, key: None },

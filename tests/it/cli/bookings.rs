@@ -44,6 +44,19 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
 }
 
 #[test]
+fn down_all_works_without_a_service_and_takes_no_names() {
+    let home = Home::new();
+    let (code, said) = home.run(&["down", "--all", "--for", "2h", "--yes"]);
+    assert_eq!(code, 0, "{said}");
+    let stays_off =
+        ["host1", "host2", "host3"].map(|host| said.contains(&format!("{host} will stay off")));
+    assert_eq!(stays_off, [false, true, true], "{said}");
+
+    assert_eq!(home.run(&["down", "--all", "host2"]).0, 2);
+    assert_eq!(home.run(&["down"]).0, 2);
+}
+
+#[test]
 fn a_booking_that_has_moved_is_cancelled_by_its_first_host_and_its_date() {
     let home = Home::new();
     let mut service = home.service();

@@ -133,6 +133,10 @@ impl Verdict {
             self.judge_reply(order, exchange);
         }
 
+        if matches!(step.order.verb, Verb::SkipNext | Verb::SkipDay) {
+            assert!(exchanges[0].reply.is_some(), "every host has a window to skip");
+        }
+
         // The undo of a repeated command takes back the earlier one too.
         let is_new =
             !sequence.steps[..place].iter().any(|earlier| step.order.repeats(&earlier.order));
@@ -140,8 +144,13 @@ impl Verdict {
         let mut before_undo = exchanges.iter().take(exchanges.len() - 1);
         let may_name_wrong_host = step.order.requests_guest()
             && before_undo.any(|command| command.after.has_request_elsewhere(step.order.by));
-        let can_be_undone =
-            is_new && !may_name_wrong_host && !shares_beginning(&step.order, &exchanges[0]);
+        // The undo for one host does not bring back what `down --all` has ended on the other.
+        let needs_second_undo = step.order.verb == Verb::DownAll
+            && ended_by(&exchanges[0]).iter().any(|ended| exchanges[0].before.is_elsewhere(ended));
+        let can_be_undone = is_new
+            && !needs_second_undo
+            && !may_name_wrong_host
+            && !shares_beginning(&step.order, &exchanges[0]);
 
         match (step.sequel, exchanges) {
             (_, [command, ..]) if command.reply.is_none() => {}
@@ -227,7 +236,7 @@ impl Verdict {
         let preview = exchange.preview.as_deref().unwrap_or_default();
         let breach = ended_by(exchange).into_iter().find_map(|ended| {
             let is_time_off = matches!(ended.kind, Kind::Pause | Kind::BookedOff);
-            if order.verb == Verb::Down && is_time_off && ended.by != order.by {
+            if order.keeps_off() && is_time_off && ended.by != order.by {
                 return Some(format!("{ended} no longer stands"));
             }
             let silent =

@@ -78,7 +78,7 @@ fn expiry_is_no_breach() -> Result<(), Failed> {
 }
 
 fn play_seed(seed: u64) -> Verdict {
-    let verdict = judge(&Sequence::draw(seed), &LAWS);
+    let verdict = judge(&Sequence::draw(seed).with_shortcut(seed), &LAWS);
     for breach in &verdict.breaches {
         eprintln!("seed {seed}, law {}: {}", breach.law as u8, breach.what);
     }
@@ -98,7 +98,7 @@ fn write_first_breach(law: Law, verdicts: &BTreeMap<u64, Verdict>) {
         Some((*seed, verdict.breaches.iter().find(|breach| breach.law == law)?.clone()))
     });
     let Some((seed, breach)) = first else { return };
-    let case = Case { sequence: Sequence::draw(seed), breach }.shrink();
+    let case = Case { sequence: Sequence::draw(seed).with_shortcut(seed), breach }.shrink();
 
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("laws");
     let path = folder.join(format!("{seed}-law-{}.yaml", law as u8));

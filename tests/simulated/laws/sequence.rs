@@ -43,6 +43,11 @@ const SLEEP_BEFORE_WINDOW: Duration = Duration::from_mins(90);
 pub enum Verb {
     Up,
     Down,
+    /// `spot down --all`, which reaches the service with the names of both sleeping hosts.
+    DownAll,
+    /// `spot skip`. Its order has the times of the window that it must find.
+    SkipNext,
+    SkipDay,
     Undo,
     Release,
     Drain,
@@ -140,9 +145,39 @@ impl Order {
         order
     }
 
-    /// Whether it is an `up`, a `down` or a `drain` that leaves an instruction.
+    /// A `skip`, or in a home with two sleeping hosts perhaps a `down --all`.
+    fn draw_shortcut(rng: &mut Rng, home: Home, at: Duration) -> Order {
+        let by = choose(rng, &PEOPLE);
+        let host = choose(rng, home.hosts());
+        if home == Home::TwoHosts && rng.u8(..3) > 0 {
+            let length = choose(rng, &[None, Some(60), Some(480)]).map(Duration::from_mins);
+            let later = Duration::from_hours(at.as_secs() / 3600 + 2);
+            let from = (length.is_some() && rng.bool()).then_some(later);
+            return Order {
+                from,
+                length,
+                yes: rng.bool(),
+                ..Order::plain(Verb::DownAll, by, host)
+            };
+        }
+
+        let (mut opens, hours) =
+            if host == home.hosts()[0] { (WINDOW_OPENS, 6) } else { (SHORT_WINDOW_OPENS, 1) };
+        while opens <= at {
+            opens += DAY;
+        }
+        let plain = Order::plain(choose(rng, &[Verb::SkipNext, Verb::SkipDay]), by, host);
+        Order { from: Some(opens), length: Some(Duration::from_hours(hours)), ..plain }
+    }
+
+    /// Whether it is an `up`, a `down`, a `skip` or a `drain` that leaves an instruction.
     pub fn instructs(&self) -> bool {
-        matches!(self.verb, Verb::Up | Verb::Down | Verb::Drain) && !self.stops_guest()
+        matches!(self.verb, Verb::Up | Verb::Drain) || self.keeps_off()
+    }
+
+    pub fn keeps_off(&self) -> bool {
+        use Verb::{Down, DownAll, SkipDay, SkipNext};
+        matches!(self.verb, Down | DownAll | SkipNext | SkipDay) && !self.stops_guest()
     }
 
     pub fn requests_guest(&self) -> bool {
@@ -155,6 +190,13 @@ impl Order {
 
     /// Whether the same person typed the same command, with or without `--yes`.
     pub fn repeats(&self, earlier: &Order) -> bool {
+        if self.verb == Verb::DownAll {
+            return Order { verb: Verb::Down, ..*self }.repeats(earlier);
+        }
+        if earlier.verb == Verb::DownAll {
+            return self.repeats(&Order { verb: Verb::Down, host: self.host, ..*earlier });
+        }
+
         let host = if self.guest.is_some() { self.host } else { earlier.host };
         *self == Order { yes: self.yes, host, ..*earlier }
     }
@@ -163,9 +205,18 @@ impl Order {
     pub fn written(&self) -> String {
         let verb = format!("{:?}", self.verb).to_lowercase();
         let target = self.guest.map_or(self.host.to_owned(), |guest| guest.to_string());
-        let mut words = vec![format!("{verb}: {target}")];
-        words.extend(self.from.map(|from| format!("from: \"{}\"", clock_time(from))));
-        words.extend(self.length.map(|length| format!("for: {}m", length.as_secs() / 60)));
+        let (command, from, length) = match self.verb {
+            Verb::DownAll => {
+                (format!("down: {:?}", Home::TwoHosts.hosts()), self.from, self.length)
+            }
+            Verb::SkipNext => (format!("skip: {target}"), None, None),
+            Verb::SkipDay => (format!("skip: {target}"), self.from, None),
+            _ => (format!("{verb}: {target}"), self.from, self.length),
+        };
+
+        let mut words = vec![command];
+        words.extend(from.map(|from| format!("from: \"{}\"", clock_time(from))));
+        words.extend(length.map(|length| format!("for: {}m", length.as_secs() / 60)));
         words.push(format!("by: {}", self.by));
         words.extend(self.yes.then(|| "yes: true".to_owned()));
         words.join(", ")
@@ -175,7 +226,10 @@ impl Order {
 impl Step {
     fn draw(rng: &mut Rng, home: Home, at: Duration) -> Step {
         let order = Order::draw(rng, home, at);
+        Step::draw_around(rng, home, at, order)
+    }
 
+    fn draw_around(rng: &mut Rng, home: Home, at: Duration, order: Order) -> Step {
         let mut sequels = vec![Sequel::Nothing; 3];
         // A request must stand for a while if its guest is to move meanwhile.
         if home == Home::TwoHosts {
@@ -186,7 +240,7 @@ impl Step {
         }
         if order.from.is_none() && order.requests_guest() {
             sequels.extend([Sequel::StopGuest, Sequel::StopGuest]);
-        } else if order.from.is_none() && order.instructs() && order.verb == Verb::Down {
+        } else if order.from.is_none() && order.keeps_off() {
             sequels.push(Sequel::UndoTwice);
         }
         let sequel = choose(rng, &sequels);
@@ -312,6 +366,22 @@ impl Sequence {
             steps.push(step);
         }
         Sequence { home, steps }
+    }
+
+    /// The same with a `skip` or a `down --all` before one of its steps.
+    pub fn with_shortcut(mut self, seed: u64) -> Sequence {
+        let rng = &mut Rng::with_seed(!seed);
+        let place = rng.usize(..self.steps.len());
+        let at = self.steps[place].at;
+        let order = Order::draw_shortcut(rng, self.home, at);
+        self.steps.insert(place, Step::draw_around(rng, self.home, at, order));
+
+        let mut free_from = at;
+        for step in &mut self.steps[place..] {
+            step.at = clear_of_openings(step.at.max(free_from));
+            free_from = step.ends();
+        }
+        self
     }
 
     /// The same without the commands for guests.

@@ -88,6 +88,11 @@ impl Standing {
         self.elsewhere.iter().any(|request| request.by == user)
     }
 
+    /// Whether another host holds this request.
+    pub fn is_elsewhere(&self, request: &Instruction) -> bool {
+        self.elsewhere.contains(request)
+    }
+
     /// These instructions at a later time: some have begun, and some have run out.
     pub fn as_of(&self, now: Timestamp) -> BTreeSet<Instruction> {
         self.instructions

@@ -55,6 +55,7 @@ impl Input {
             | Command::Drain { host, .. }
             | Command::Freeze { host }
             | Command::Release { host }
+            | Command::Skip { host, .. }
             | Command::TestWake { host }
             | Command::Undo { host }
             | Command::Undrain { host }

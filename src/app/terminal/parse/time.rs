@@ -33,6 +33,14 @@ pub enum Day {
 }
 
 impl Day {
+    /// A day without a time.
+    pub fn parse(text: &str) -> Result<Day, String> {
+        match TypedTime::with_day(text) {
+            Some(TypedTime::WholeDay(day)) => Ok(day),
+            _ => Err("write a day, such as today, tomorrow, Sat or 2026-11-24".into()),
+        }
+    }
+
     fn named(word: &str) -> Option<Day> {
         const DAYS: [&str; 7] =
             ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
