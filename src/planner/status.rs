@@ -42,7 +42,7 @@ pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};
 pub use commands::{CommandState, CommandView, CommandWant};
 pub use counters::{Counters, DurationHistogram, PowerCounters};
 use doors::doors;
-pub use doors::{DoorState, DoorView, door_is_open};
+pub use doors::{DoorState, DoorView, Reopening, door_is_open};
 pub use energy::{EnergyView, MonthView};
 pub use escaping::{escaped, needs_escape};
 use guests::guests;
@@ -312,7 +312,7 @@ impl Status {
             here: here_word(&service_state.here),
             hosts,
             guests: guests(policy, seen, ledger, plan),
-            doors: doors(seen, ledger, plan),
+            doors: doors(policy, seen, ledger, plan),
             booked: booked(ledger),
             bookings: BookingView::all(ledger),
             operations: operations(ledger, seen),

@@ -7,11 +7,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, about, list};
 use spot_model::{Door, DoorTarget, HostName, Observation, ObservedGuest, RunState, Vmid};
+use spot_policy::Policy;
 
 use crate::ledger::{GuestState, Ledger};
 use crate::plan::Plan;
-use crate::reasons::Blocked;
 use crate::reasons::door_address::DoorAddressView;
+use crate::reasons::order::Wish;
+use crate::reasons::pause::pause_against;
+use crate::reasons::{Blocked, Facts, outage};
 
 /// How long a boot is assumed to take until one has been measured.
 const DEFAULT_BOOT_SECONDS: u64 = 180;
@@ -40,6 +43,16 @@ pub struct DoorView {
     /// Only for a door at the address of its guest or machine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_address: Option<DoorAddressView>,
+    /// When a refused door works again, if that is known. Only the service's process has it.
+    #[serde(skip)]
+    pub reopens: Option<Reopening>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reopening {
+    At(Timestamp),
+    /// Once it has had no request for its idle time.
+    AfterSilence,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -90,6 +103,7 @@ impl DoorView {
             },
             why: block.map(|block| block.sentence.clone()),
             own_address: plan.reports.door_addresses.get(holder).cloned(),
+            reopens: None,
         }
     }
 
@@ -196,8 +210,46 @@ fn seconds_until_open(door: &Door, host: &HostName, ledger: &Ledger, now: Timest
     boot.saturating_sub(elapsed).as_secs() + start
 }
 
-pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorView> {
-    seen.doors.iter().map(|(holder, door)| DoorView::of(holder, door, seen, ledger, plan)).collect()
+/// When a door works again after this `refusal`. `None` if that waits for a person or the power.
+fn reopening(facts: &Facts<'_>, door: &DoorView, refusal: &Blocked) -> Option<Reopening> {
+    let host = door.host.as_ref()?;
+    let record = facts.ledger.host(host);
+    let guest = door.guest.and_then(|guest| facts.guest(guest));
+    let has_no_end = refusal.code != BlockCode::Door
+        || record.is_frozen()
+        || record.drained().is_some()
+        || outage::against_use(facts, host, guest).is_some();
+    if has_no_end {
+        return None;
+    }
+
+    let Some(pause) = pause_against(facts, host, Wish::demand(facts.now)) else {
+        // A refusal has an end of its own only if somebody has interrupted the use of the door.
+        return refusal.until.map(|_| Reopening::AfterSilence);
+    };
+    let paused_until = pause.until?;
+    let off_until = record.booked_off_until(paused_until).unwrap_or(paused_until);
+    let booked_on = record.bookings.iter().map(|booking| booking.since);
+    let end = booked_on.fold(off_until, Timestamp::min);
+    Some(if refusal.until > Some(end) { Reopening::AfterSilence } else { Reopening::At(end) })
+}
+
+pub(super) fn doors(
+    policy: Option<&Policy>,
+    seen: &Observation,
+    ledger: &Ledger,
+    plan: &Plan,
+) -> Vec<DoorView> {
+    let mut views = Vec::new();
+    for (holder, door) in &seen.doors {
+        let mut view = DoorView::of(holder, door, seen, ledger, plan);
+        if let Some((policy, refusal)) = policy.zip(plan.reports.closed_doors.get(holder)) {
+            let facts = Facts::new(policy, seen, ledger, seen.at.civil);
+            view.reopens = reopening(&facts, &view, refusal);
+        }
+        views.push(view);
+    }
+    views
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use spot_messages::ModeCode;
-use spot_planner::status::{DoorState, DoorView, HostView, about, escaped};
+use spot_planner::status::{DoorState, DoorView, HostView, Reopening, about, escaped};
 
 use super::doors::DoorOutcome;
 use super::page::PageContext;
@@ -40,13 +40,18 @@ impl<'a> DoorPage<'a> {
         DoorPage { ctx, name, outcome }
     }
 
-    /// One line, for scripts.
+    /// One line for scripts, with the cause of a delay or a refusal.
     pub fn text(&self) -> String {
         let Wording { title, detail } = self.wording();
+        let why = self.outcome.view.as_ref().and_then(|door| door.why.clone());
+        let detail = match &self.outcome.probe_failure {
+            Some(failure) => format!("{detail}: {failure}"),
+            None => why.unwrap_or(detail),
+        };
         format!("{title}: {}\n", self.ctx.localise(&detail))
     }
 
-    /// `start_anyway` is the address of the button for a refused door.
+    /// `start_anyway` is the address of the owner's link for a refused door.
     pub fn html(&self, reloads_after: Option<u64>, start_anyway: Option<String>) -> Markup {
         let Wording { title, detail } = self.wording();
         let title = self.ctx.title(&title);
@@ -71,7 +76,10 @@ impl<'a> DoorPage<'a> {
                     @if let Some(door) = door { (self.progress(door, is_ready)) }
                     @if let Some(address) = start_anyway {
                         // The address of this page may contain the door's token.
-                        p { a href=(address) class="button primary" rel="noreferrer" { "Start anyway" } }
+                        p.small {
+                            "For the owner: " a href=(address) rel="noreferrer" { "Start anyway" }
+                            " (needs the password)"
+                        }
                     }
                     @if reloads_after.is_some() { p.small { "This page reloads automatically." } }
                     @if is_ready { p.small { "You can close this page." } }
@@ -80,16 +88,17 @@ impl<'a> DoorPage<'a> {
         }
     }
 
+    /// The words for a visitor, who need not know `spot`, and is not told what other people did.
     fn wording(&self) -> Wording {
         let name = &self.name;
         let Some(door) = &self.outcome.view else {
-            let detail = "it has not polled PVE yet".into();
+            let detail = "it has only just started".into();
             return Wording { title: "waiting for spot".into(), detail };
         };
 
         let waiting = |detail: String| Wording { title: format!("waiting for {name}"), detail };
-        if let Some(why) = &self.outcome.probe_failure {
-            return waiting(format!("it runs, but its service is not responding yet: {why}"));
+        if self.outcome.probe_failure.is_some() {
+            return waiting("it runs, but its service is not responding yet".into());
         }
 
         match door.state {
@@ -99,7 +108,14 @@ impl<'a> DoorPage<'a> {
                 Wording { title: format!("{name} is on"), detail }
             }
             DoorState::Refused => {
-                let detail = door.why.clone().unwrap_or_default();
+                let detail = match door.reopens {
+                    Some(Reopening::At(end)) => format!("it is unavailable until {end:.0}"),
+                    Some(Reopening::AfterSilence) => format!(
+                        "try again in {}. Trying sooner starts that wait again",
+                        about(Duration::from_secs(door.idle_seconds))
+                    ),
+                    None => "it is unavailable at the moment".to_owned(),
+                };
                 Wording { title: format!("{name} is off"), detail }
             }
             DoorState::Opening | DoorState::Closed if self.is_dry_run() => {
@@ -111,11 +127,11 @@ impl<'a> DoorPage<'a> {
             }
             DoorState::Opening => {
                 let left = about(Duration::from_secs(door.ready_in_seconds));
-                let usual = || match door.ready_in_seconds {
+                let detail = match door.ready_in_seconds {
+                    _ if door.why.is_some() => "this may take longer than usual".to_owned(),
                     0 => "it should be ready in a moment".to_owned(),
                     _ => format!("it should be ready in about {left}"),
                 };
-                let detail = door.why.clone().unwrap_or_else(usual);
                 Wording { title: format!("{name} is starting"), detail }
             }
         }

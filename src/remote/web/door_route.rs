@@ -47,7 +47,11 @@ pub(super) async fn handle(
     // another service.
     let given = [query.token.as_deref(), auth::bearer(&headers)];
     let Some(doors) = web.doors().filter(|doors| accepts_token(doors, &name, given)) else {
-        let sentence = "there is no such door, or the token is wrong\n";
+        let sentence = if accepts_pages(&headers) {
+            "This link is not valid. Check that it is complete, or ask for a new one.\n"
+        } else {
+            "there is no such door, or the token is wrong\n"
+        };
         return (StatusCode::FORBIDDEN, sentence).into_response();
     };
 
@@ -126,7 +130,7 @@ fn parse_wait(text: &str) -> Result<Duration, String> {
         .ok_or_else(|| "`wait` must be a time such as 60s or 5m\n".to_owned())
 }
 
-/// The address of the button that starts a refused door. It leads to the page and its login: the
+/// The address of the link that starts a refused door. It leads to the page and its login: the
 /// door's token must not undo what a person has decided.
 fn start_anyway(
     web: &Web,
