@@ -1,8 +1,8 @@
 //! The web page: the state of the cluster, the reasons, what is in progress and what comes next.
 //!
 //! The service serves it on its single thread, from the status of the last turn and the journal.
-//! All HTML and SVG is rendered here; without JavaScript only live updates are missing. The page
-//! loads nothing from other servers, and its headers forbid the browser to do so.
+//! All HTML and SVG is rendered here; without JavaScript there are no live updates or dialogs. The
+//! page loads nothing from other servers, and its headers forbid the browser to do so.
 //!
 //! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
@@ -18,6 +18,7 @@ mod bookings;
 mod buttons;
 mod card;
 mod chart;
+mod day_bar;
 mod door_page;
 mod door_route;
 mod doors;

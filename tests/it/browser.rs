@@ -200,6 +200,31 @@ impl Browser {
         panic!("{selector} is replaced before each click");
     }
 
+    /// Presses a button of the page, and waits until its dialog has these words.
+    async fn open_dialog(&self, button: &str, words: &str) {
+        self.until(&format!("document.querySelector(\"{button}\")")).await;
+        self.click(button).await;
+        self.dialog_says(words).await;
+    }
+
+    async fn dialog_says(&self, words: &str) {
+        self.until(&format!(
+            "document.querySelector('dialog[open]').innerText.includes('{words}')"
+        ))
+        .await;
+    }
+
+    async fn confirm_dialog(&self) {
+        self.click("dialog button.primary").await;
+        self.until("!document.querySelector('dialog[open]')").await;
+    }
+
+    /// Sets a date or a time. What keys would do in such a field depends on the browser's language.
+    async fn enter(&self, field: &str, value: &str) {
+        let set = format!("const field = document.getElementById('{field}'); field.value");
+        self.script(&format!("{set} = '{value}'; field.dispatchEvent(new Event('input'))")).await;
+    }
+
     async fn log_in(&self, home: &Home) {
         self.goto(&home.url("/login")).await;
         self.fill_in_login(PASSWORD).await;
@@ -309,7 +334,7 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
         browser.fill_in_login(PASSWORD).await;
         browser.until("location.pathname === '/ask/up/host3'").await;
         browser.loads("host3 will be on for 2 h").await;
-        browser.click("a[href='?hours=4']").await;
+        browser.click("a[href$='?hours=4']").await;
         browser.until("document.body.innerText.includes('will be on for 4 h')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
@@ -360,7 +385,7 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
 #[ignore = "needs chromium; tests/run installs it"]
 fn a_live_update_keeps_the_focus_on_the_heading_of_a_folded_section() {
     play(async |home, browser| {
-        browser.goto(&home.url("/")).await;
+        browser.goto(&home.url("/host/host2")).await;
         let heading = "document.querySelector('[data-live] details[id] > summary')";
         browser.until(&format!("{heading} !== null")).await;
 
@@ -419,13 +444,11 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
             let shown = format!("document.querySelector(\"{host2} {part}\")?.innerText");
             browser.until(&format!("{shown}?.startsWith('{text}')")).await;
         };
-        let press = async |part: &str, path: &str| {
-            browser.click(&format!("{host2} {part}")).await;
-            browser.until(&format!("location.pathname === '{path}'")).await;
+        let press = async |part: &str, title: &str| {
+            browser.open_dialog(&format!("{host2} {part}"), title).await;
             let commands = "return /spot (up|down|release) /.test(document.body.innerText)";
-            assert_eq!(browser.script(commands).await, json!(false), "{path} names buttons");
-            browser.click("button.primary").await;
-            browser.until("location.pathname === '/host/host2'").await;
+            assert_eq!(browser.script(commands).await, json!(false), "{title} names buttons");
+            browser.confirm_dialog().await;
         };
 
         browser.goto(&home.url("/")).await;
@@ -444,22 +467,20 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
             "{before}"
         );
 
-        press("a.switch", "/ask/down/host2").await;
+        press("a.switch", "Turn off host2?").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna asked to turn it off").await;
         says(".state", "on").await;
         says("a.switch", "Cancel turn-off").await;
 
-        press("a.switch", "/ask/undo/host2").await;
+        press("a.switch", "Undo turning off host2?").await;
         says("a.switch", "Turn off").await;
         assert_eq!(browser.script(&reasons).await, before);
 
         let ends = "#actions a[href='/ask/release/host2']";
-        browser.click(ends).await;
-        browser.until("location.pathname === '/ask/release/host2'").await;
+        browser.open_dialog(ends, "Return host2 to its schedule?").await;
         let old_form = browser.script(FORM_FIELDS).await;
-        browser.click("button.primary").await;
-        browser.until("location.pathname === '/host/host2'").await;
+        browser.confirm_dialog().await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
 
         browser.goto(&home.url("/ask/down/host2")).await;
@@ -501,7 +522,7 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.script(later).await;
 
         // Another duration keeps what was typed.
-        browser.click(".lengths a[href^='?hours=4']").await;
+        browser.click(".lengths a[href*='?hours=4']").await;
         browser.until("location.search.includes('hours=4')").await;
         browser.until("document.getElementById('from').value !== ''").await;
         browser.script(&later.replace("30 *", "31 *")).await;
@@ -513,11 +534,9 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.until("location.pathname === '/host/host3'").await;
 
         let ends = "a[href^='/ask/cancel/host3']";
-        browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
-        browser.click(ends).await;
-        browser.until("document.body.innerText.includes('This cancels')").await;
-        browser.click("button.primary").await;
-        browser.until("location.pathname === '/week'").await;
+        browser.goto(&home.url("/")).await;
+        browser.open_dialog(ends, "This cancels").await;
+        browser.confirm_dialog().await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
     });
 }
@@ -527,28 +546,27 @@ fn a_lease_is_begun_for_later_and_ended() {
 fn a_guest_is_started_by_its_name_given_back_and_stopped() {
     play(async |home, browser| {
         browser.log_in(home).await;
-        browser.until("document.getElementById('guests').innerText.includes('nas')").await;
+        browser.until("document.getElementById('hosts').innerText.includes('nas')").await;
 
         let field = browser.client.find(Locator::Id("guest")).await.expect("a field");
         field.send_keys(&format!("games{}", Key::Enter)).await.expect("typed");
-        browser.until("location.pathname === '/ask/guest/games'").await;
-        browser.loads("starts on host2").await;
-        browser.click("button.primary").await;
-        browser.until("/games[^,]*running on host2, requested/.test(document.getElementById('guests').innerText)").await;
-        browser.until("document.querySelector('a[href^=\"/ask/stop-guest\"]')").await;
+        browser.dialog_says("starts on host2").await;
+        browser.confirm_dialog().await;
+        let running = "document.querySelector('[data-guest=\"203\"][data-run=running]')";
+        browser.until(&format!("/requested by you[^]*Stop/.test({running}.innerText)")).await;
 
-        browser.click("#guest-203 summary").await;
-        browser.click("a[href='/ask/release-guest/203']").await;
-        browser.until("document.body.innerText.includes('no longer keeps host2 on')").await;
-        browser.click("button.primary").await;
+        // Its name leads to its details, which are unfolded.
+        browser.click("a[href$='#guest-203']").await;
+        browser.open_dialog("a[href='/ask/release-guest/203']", "no longer keeps host2 on").await;
+        browser.confirm_dialog().await;
         browser.until("!document.getElementById('guests').innerText.includes('request')").await;
 
+        browser.goto(&home.url("/")).await;
         let stops = "return document.querySelectorAll('a[href^=\"/ask/stop-guest\"]').length";
         assert_eq!(browser.script(stops).await, json!(1), "the router and the NAS have no Stop");
-        browser.click("a[href='/ask/stop-guest/203']").await;
-        browser.until("document.body.innerText.includes('will be shut down')").await;
-        browser.click("button.primary").await;
-        browser.until("document.querySelector('#guest-203 [data-run=stopped]')").await;
+        browser.open_dialog("a[href='/ask/stop-guest/203']", "will be shut down").await;
+        browser.confirm_dialog().await;
+        browser.until("document.querySelector('[data-guest=\"203\"][data-run=stopped]')").await;
 
         browser.goto(&home.url("/history")).await;
         let rows = "return [...document.querySelectorAll('#entries [data-kind]')]
@@ -573,12 +591,6 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
             let effects = "document.getElementById('effects').innerText";
             browser.until(&format!("{effects}.includes('{text}')")).await;
         };
-        let enter = async |field: &str, time: &str| {
-            let set = format!("const field = document.getElementById('{field}'); field.value");
-            browser
-                .script(&format!("{set} = '{time}'; field.dispatchEvent(new Event('input'))"))
-                .await;
-        };
 
         browser.goto(&home.url("/week")).await;
         browser.until("document.getElementById('coming').innerText.includes('home.yaml')").await;
@@ -591,19 +603,96 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
 
         browser.click("#ahead a[href^='/ask/book-off/host3']").await;
         says("This books host3 to be off").await;
-        enter("from", "2026-11-20T00:00").await;
+        browser.enter("from", "2026-11-20T00:00").await;
         says("The start is in the past").await;
-        enter("from", "2026-11-26T00:00").await;
+        // The end follows the start.
+        browser.enter("from", "2026-11-26T00:00").await;
+        says("from Thu 00:00 until Fri 00:00").await;
+        browser.enter("until-day", "2026-11-25").await;
         says("The end is not after the start").await;
-        enter("until", "2026-11-28T00:00").await;
+        browser.enter("until-day", "2026-11-28").await;
         says("skips the schedule evenings 2 times").await;
-        browser.click("button.primary").await;
+        browser.click("#all-hosts").await;
+        says("This books host2 to be off").await;
+        browser.confirm_dialog().await;
         skipped(3).await;
+        browser.until("document.getElementById('bookings').innerText.includes('host2 off')").await;
 
-        browser.click("#bookings a.button").await;
-        says("This cancels").await;
-        browser.click("button.primary").await;
+        browser.open_dialog("#bookings a.button", "This cancels").await;
+        browser.confirm_dialog().await;
         skipped(2).await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn a_dialog_confirms_only_what_it_has_shown_and_never_leaves_the_page() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.script("window.sameAsBefore = true").await;
+        let button = "a[href='/ask/up/host3']";
+
+        browser.open_dialog(button, "host3 will be on for 2 h").await;
+        for (width, scheme) in [(PHONE, "dark"), (1400, "light")] {
+            browser.emulate(width, scheme).await;
+            assert_eq!(browser.script(CONTRAST).await, json!([]), "{scheme}");
+            assert_eq!(browser.script(NAMELESS).await, json!([]));
+            let overflow = "const dialog = document.querySelector('dialog');
+                return dialog.scrollWidth - dialog.clientWidth";
+            assert_eq!(browser.script(overflow).await, 0, "at {width} px");
+        }
+        let focused = browser.client.active_element().await.expect("the heading has the focus");
+        focused.send_keys(&Key::Escape.to_string()).await.expect("typed");
+        browser.until(&format!("document.activeElement.matches(\"{button}\")")).await;
+
+        browser.open_dialog(button, "host3 will be on for 2 h").await;
+        browser.click("dialog a[href$='?hours=8']").await;
+        browser.dialog_says("host3 will be on for 8 h").await;
+        // Without an event, the preview has not followed this time.
+        browser.script("document.getElementById('until').value = '12:15'").await;
+        browser.click("dialog button.primary").await;
+        browser.dialog_says("Nothing has been done yet").await;
+        browser.confirm_dialog().await;
+        browser.until("document.getElementById('hosts').innerText.includes('until 12:15')").await;
+        assert_eq!(browser.complaints().await, Vec::<String>::new(), "the browser's own log");
+
+        browser.open_dialog("a[href='/ask/down/host2']", "Turn off host2?").await;
+        browser.script("document.querySelector('dialog [name=form]').value = 'old'").await;
+        browser.click("dialog button.primary").await;
+        browser.dialog_says("This form has expired").await;
+        browser.click("dialog .back").await;
+
+        drop(home.running.take());
+        browser.open_dialog("a[href='/ask/down/host2']", "spot does not respond").await;
+        assert_eq!(browser.script("return window.sameAsBefore").await, json!(true));
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn a_hundred_guests_take_little_room_and_hide_no_start_button() {
+    let guests: String = (101..=200)
+        .map(|vmid| {
+            format!(
+                "\n  - {{ vmid: {vmid}, kind: ct, name: app{vmid}, host: host2, memory_mib: 64 }}"
+            )
+        })
+        .collect();
+
+    browsed(async |browser| {
+        let home = served(&WORLD.replace("guests:", &format!("guests:{guests}")), POLICY);
+        browser.log_in(&home).await;
+        browser.emulate(PHONE, "light").await;
+        browser
+            .until("document.getElementById('hosts').innerText.includes('96 more guests')")
+            .await;
+
+        let height = format!("return document.querySelector(\"{}\").offsetHeight", host("host2"));
+        let height = browser.script(&height).await.as_f64().expect("a number");
+        assert!(height <= PHONE_SHOWS / 2.0, "the card is {height} px high");
+        let start = "document.querySelector('.chips a.button').getBoundingClientRect()";
+        browser.until(&format!("{start}.height >= 44 && {start}.right <= {PHONE}")).await;
+        browser.open_dialog(".chips a.button", "Start games?").await;
     });
 }
 
@@ -619,7 +708,7 @@ fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
         browser.loads("Turn off when possible").await;
         browser.until("document.getElementById('stays-on').innerText.includes('quorum')").await;
 
-        browser.script("document.getElementById('until').value = '2026-12-07'").await;
+        browser.script("document.getElementById('until-day').value = '2026-12-07'").await;
         // The first press only shows what happens until then.
         browser.click("button.primary").await;
         browser.until("document.body.innerText.includes('ends at Mon 7 Dec 00:00')").await;
@@ -661,7 +750,7 @@ fn another_hour_is_confirmed_with_its_end() {
 /// The policy has a wrong address for host5, so its wake fails.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
-fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
+fn five_hosts_fit_on_two_screens_of_a_phone_and_a_failed_wake_is_red() {
     let more = "  - { name: host4, votes: 1, mac: 'a8:a1:59:00:00:04', state: off }
   - { name: host5, votes: 1, mac: 'a8:a1:59:00:00:05', state: off }\nguests:";
     let world = WORLD.replace("votes: 3", "votes: 5").replace("guests:", more);
@@ -691,7 +780,7 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
 
         let lowest = "return document.querySelector('.hosts').getBoundingClientRect().bottom";
         let lowest = browser.script(lowest).await.as_f64().expect("a number");
-        assert!(lowest <= PHONE_SHOWS, "the cards end at {lowest} px");
+        assert!(lowest <= 2.0 * PHONE_SHOWS, "the cards end at {lowest} px");
 
         for scheme in ["light", "dark"] {
             browser.emulate(PHONE, scheme).await;
@@ -703,13 +792,6 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
 
         browser.goto(&home.url("/")).await;
         browser.emulate(PHONE, "light").await;
-        browser.click("a.shortcut").await;
-        let start = "document.querySelector('#guests a.button').getBoundingClientRect()";
-        browser.until(&format!("{start}.height >= 44 && {start}.bottom <= innerHeight")).await;
-        browser.until(&format!("{start}.right <= {PHONE}")).await;
-        browser.click("#guests a.button").await;
-        browser.until("location.pathname === '/ask/guest/203'").await;
-
         let manifest = browser.chromium("Page.getAppManifest", json!({})).await;
         assert!(manifest["data"].as_str().is_some_and(|text| text.contains("standalone")));
         assert_eq!(manifest["errors"], json!([]), "it can be put on the home screen");
@@ -958,7 +1040,7 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
     }
 }
 
-/// Only live updates need scripts; all else is plain pages and forms.
+/// Only live updates and dialogs need scripts; all else is plain pages and forms.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn without_scripts_a_host_can_be_woken() {
@@ -981,8 +1063,8 @@ fn without_scripts_a_host_can_be_woken() {
         find("button.primary").await.click().await.expect("sent");
 
         find("article.host a[href='/ask/up/host3']").await.click().await.expect("followed");
-        find("a[href='?hours=2']").await.click().await.expect("followed");
-        find("a[href='?hours=2'][aria-current]").await;
+        find("a[href='?hours=4']").await.click().await.expect("followed");
+        find("a[href='?hours=4'][aria-current]").await;
         find("button.primary").await.click().await.expect("sent");
         find("#actions a[href='/ask/release/host3']").await;
 

@@ -6,8 +6,10 @@
 //! **Does not know:** whether a request is possible; the plan and the safety check decide.
 
 mod confirmation;
+mod durations;
 mod form;
 mod keep_on;
+mod time_fields;
 
 use std::time::Duration;
 
@@ -74,6 +76,7 @@ async fn show(
     let Some(session) = &ctx.session else { return not_logged_in(&web) };
 
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
+    given.complete_end(&ctx);
     if let Some(ends) = LaterEnds::of(&ctx, &action, &given) {
         ends.preselect(&mut given);
     }
@@ -92,7 +95,7 @@ async fn confirm(
     State(web): State<Web>,
     headers: HeaderMap,
     Path((verb, target)): Path<(String, String)>,
-    Form(given): Form<ActionForm>,
+    Form(mut given): Form<ActionForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let Some(session) = &ctx.session else { return not_logged_in(&web) };
@@ -101,6 +104,7 @@ async fn confirm(
     }
 
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
+    given.complete_end(&ctx);
     if let Some(refused) = given.time_refusal(&ctx, &action) {
         let page = confirmation::page(&ctx, session, &action, &given, &Ok(refused));
         return (StatusCode::BAD_REQUEST, page).into_response();
@@ -115,7 +119,7 @@ async fn confirm(
     } else {
         // The button confirms the effect only on the people and for the time listed beside it.
         let shown = preview(&web, command.clone(), &session.by).await;
-        if ends_more_than_was_shown(&action, &given, &shown) || !given.times_were_shown() {
+        if ends_more_than_was_shown(&action, &given, &shown) || !given.was_previewed(&ctx) {
             return confirmation::page(&ctx, session, &action, &given, &shown);
         }
         if reasons_of_others(&shown).is_empty() {
@@ -129,9 +133,11 @@ async fn confirm(
         Ok(CommandReply::Refused { sentence, remedy }) => {
             refusal_with(StatusCode::CONFLICT, &ctx.title(&sentence), &ctx.text(&remedy))
         }
-        Ok(CommandReply::Confirm { sentence }) => {
-            refusal(StatusCode::CONFLICT, &ctx.title(&sentence), "Use the command line for this.")
-        }
+        Ok(CommandReply::Confirm { sentence }) => refusal(
+            StatusCode::CONFLICT,
+            &ctx.title(&sentence),
+            "Press the button again to see what has changed.",
+        ),
         Ok(CommandReply::Preview { .. }) => refusal(StatusCode::CONFLICT, "Nothing was done.", ""),
         Err(trouble) => {
             refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)

@@ -8,6 +8,7 @@ use axum::routing::get;
 use super::Web;
 
 const STYLE: &str = concat!(include_str!("page/theme.css"), include_str!("page/style.css"));
+const SCRIPT: &str = concat!(include_str!("page/live.js"), include_str!("page/actions.js"));
 /// What a phone needs to put the page on its home screen.
 const MANIFEST: &[u8] = include_bytes!("page/manifest.json");
 
@@ -18,7 +19,7 @@ pub(super) fn routes() -> Router<Web> {
 
     Router::new()
         .route("/style.css", file("text/css; charset=utf-8", STYLE.as_bytes()))
-        .route("/live.js", file("text/javascript; charset=utf-8", include_bytes!("page/live.js")))
+        .route("/live.js", file("text/javascript; charset=utf-8", SCRIPT.as_bytes()))
         .route("/icon.svg", file("image/svg+xml", include_bytes!("page/icon.svg")))
         .route("/icon-192.png", file("image/png", include_bytes!("page/icon-192.png")))
         .route("/icon-512.png", file("image/png", include_bytes!("page/icon-512.png")))

@@ -1,4 +1,4 @@
-//! Bookings on the pages: the buttons that make one, the fields for its times, and their list.
+//! Bookings on the pages: the buttons that make or cancel one, and their list.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use spot_model::HostName;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{BookingView, HostView, escaped};
 
-use super::page::{PageContext, encoded};
+use super::page::{PageContext, encoded, host_path};
 
 /// The length that the form proposes for a booking to be on.
 const PROPOSED_LENGTH: Duration = Duration::from_hours(4);
@@ -60,15 +60,22 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-pub(super) fn fields(ctx: &PageContext<'_>, from: &str, until: &str) -> Markup {
+/// The present or next booking of a host, for its card.
+pub(super) fn next(ctx: &PageContext<'_>, host: &HostName) -> Markup {
+    let mut bookings = ctx.status().bookings.iter().filter(|booking| booking.host == *host);
+    let Some(booking) = bookings.next() else { return Markup::default() };
+    let later = bookings.count();
+
     html! {
-        div.times {
-            label for="from" { "From" }
-            input id="from" name="from" type="datetime-local" required value=(from);
-            label for="until" { "Until" }
-            input id="until" name="until" type="datetime-local" required value=(until);
+        div.booking {
+            p {
+                "Booked " (booking.state()) " "
+                span.hours { (ctx.period(booking.from, booking.until)) }
+                @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }
+                @if later > 0 { " " a.small href={ (host_path(host)) "#bookings" } { "and " (later) " more" } }
+            }
+            (cancel_button(ctx, booking))
         }
-        @if let Some(zone) = ctx.local.zone.iana_name() { p.small { "Times are in " (zone) "." } }
     }
 }
 
@@ -94,24 +101,35 @@ pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
 }
 
 fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
-    let host = encoded(booking.host.as_str());
-    let key = encoded(&booking.key());
-    let cancel = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
-    let what = format!("{} {}", escaped(booking.host.as_str()), booking.state());
-    let times = ctx.period(booking.from, booking.until);
-
     html! {
         li {
             p {
-                strong { (what) } " " span.hours { (times) }
+                strong { (subject(booking)) } " "
+                span.hours { (ctx.period(booking.from, booking.until)) }
                 span.small {
                     "Booked by " (ctx.localise(&booking.by))
                     @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }
                 }
             }
-            @if ctx.offers_actions() {
-                a.button href=(cancel) { "Cancel" span.unseen { " " (what) " " (times) } }
-            }
+            (cancel_button(ctx, booking))
         }
     }
+}
+
+fn cancel_button(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
+    let host = encoded(booking.host.as_str());
+    let key = encoded(&booking.key());
+    let address = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
+    let times = ctx.period(booking.from, booking.until);
+
+    html! {
+        @if ctx.offers_actions() {
+            a.button href=(address) { "Cancel" span.unseen { " " (subject(booking)) " " (times) } }
+        }
+    }
+}
+
+/// `host2 off`
+fn subject(booking: &BookingView) -> String {
+    format!("{} {}", escaped(booking.host.as_str()), booking.state())
 }

@@ -1,18 +1,24 @@
-//! A host as a card: its state, what is wrong with it, one line of why, and its buttons.
+//! A host as a card: its state, what is wrong with it, its next switch, and its buttons. On the
+//! overview it also has its next 24 hours, its guests and its next booking.
 
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode, phrase};
 use spot_planner::ledger::{OnKind, Wants};
+use spot_planner::status::week::Outlook;
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
 
-use super::page::{PageContext, host_path};
-use super::{another_hour, buttons, host_controls, problem_titles};
+use super::page::{PageContext, host_path, is_skipped_backup};
+use super::{another_hour, bookings, buttons, day_bar, guests, host_controls, problem_titles};
 
 /// The card of the overview; the host's page has the rest.
-pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+pub(super) fn card(
+    ctx: &PageContext<'_>,
+    host: &HostView,
+    outlook: Option<&Outlook<'_>>,
+) -> Markup {
     let body = html! {
         @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (why(ctx, host)) }
@@ -20,7 +26,14 @@ pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             div.small { (ctx.remedy(&remedy.into())) }
         }
     };
-    framed(ctx, host, &body)
+    let below = html! {
+        @if host.may_sleep() && let Some(outlook) = outlook {
+            (day_bar::bar(ctx, &outlook.hours(host)))
+        }
+        (guests::on_card(ctx, host))
+        (bookings::next(ctx, &host.name))
+    };
+    framed(ctx, host, &body, &below)
 }
 
 /// A fault that is listed above the cards needs only its title here.
@@ -31,8 +44,14 @@ fn short_fault(ctx: &PageContext<'_>, host: &HostView) -> Option<String> {
     Some(listed.map_or(fault, |problem| problem_titles::title(ctx, problem)))
 }
 
-/// The name, the state and the main buttons of a host, with `body` below them.
-pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
+/// The name, the state and the main buttons of a host, followed by `body`, the button for another
+/// hour, and what goes `below` that.
+pub(super) fn framed(
+    ctx: &PageContext<'_>,
+    host: &HostView,
+    body: &Markup,
+    below: &Markup,
+) -> Markup {
     let name = escaped(host.name.as_str());
     let status = ctx.status();
     let down = buttons::turning_off(status, host);
@@ -51,8 +70,8 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
                     @if let Some(since) = since { span.since { " since " (ctx.when(since)) } }
                 }
             }
-            div.lines { (body) (another_hour::button(ctx, host)) }
             div.switches { (host_controls::main_buttons(ctx, host)) }
+            div.lines { (body) (another_hour::button(ctx, host)) (below) }
         }
     }
 }
@@ -100,7 +119,9 @@ fn block_against_wake<'h>(ctx: &PageContext<'_>, host: &'h HostView) -> Option<&
     if !should_wake {
         return None;
     }
-    host.holds.iter().find(|block| !ctx.is_fault(block) && !is_hint(block))
+    host.holds
+        .iter()
+        .find(|block| !ctx.is_fault(block) && !is_hint(block) && !is_skipped_backup(block))
 }
 
 /// Whether the host is off without a freeze, a drain or a first reason that has an end.
@@ -136,10 +157,10 @@ fn reason_sentence(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) 
     }
 }
 
-/// A reason, and when the host really turns off or on. Without a forecast it has its own end.
+/// When the host really turns off or on, and a reason. Without a forecast that has its own end.
 fn reason_with_forecast(ctx: &PageContext<'_>, host: &HostView, main: &ReasonView) -> Markup {
     match forecast_beside(ctx, host, Some(main)) {
-        Some(next) => html! { (reason_sentence(ctx, host, main)) " " span.dim { (next) } },
+        Some(next) => html! { (next) " " span.dim { (reason_sentence(ctx, host, main)) } },
         None => reason(ctx, host, main),
     }
 }

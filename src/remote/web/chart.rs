@@ -3,7 +3,8 @@
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
 use spot_messages::with_capital;
-use spot_planner::ledger::OnKind;
+use spot_model::HostName;
+use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::BookingView;
 use spot_planner::status::week::WeekPeriod;
 
@@ -49,15 +50,7 @@ impl Chart<'_> {
                         line x1="0" x2=(end) y1="50%" y2="50%" {}
                     }
                 }
-                @for booking in off {
-                    @let why = format!("{} booked it off", booking.by);
-                    g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
-                }
-                @for period in periods {
-                    g.open[period.open] data-on=(code(period.kind)) {
-                        (self.bar(period.from, period.until, &self.describe(period)))
-                    }
-                }
+                (self.periods(periods, off))
                 @for mark in self.hour_marks() {
                     @let x = percent(self.position(mark.timestamp()));
                     line.hour x1=(x) x2=(x) y1=(if mark.hour() == 12 { "60%" } else { "80%" }) y2="100%" {}
@@ -67,6 +60,21 @@ impl Chart<'_> {
                     line.day x1=(x) x2=(x) y1="0" y2="100%" {}
                 }
                 line.now x1=(now) x2=(now) y1="0" y2="100%" {}
+            }
+        }
+    }
+
+    /// The rectangles of a row: the times that are booked off, and those in which the host is on.
+    pub fn periods(&self, periods: &[&WeekPeriod], off: &[&BookingView]) -> Markup {
+        html! {
+            @for booking in off {
+                @let why = format!("{} booked it off", booking.by);
+                g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
+            }
+            @for period in periods {
+                g.open[period.open] data-on=(code(period.kind)) {
+                    (self.bar(period.from, period.until, &self.describe(period)))
+                }
             }
         }
     }
@@ -108,13 +116,40 @@ impl Chart<'_> {
     }
 
     /// Where an instant lies, in percent. A day of 23 or 25 hours is as wide as the others.
-    fn position(&self, at: Timestamp) -> f64 {
+    pub fn position(&self, at: Timestamp) -> f64 {
         let passed = self.days.iter().map(|(day, end)| {
             let begin = day.timestamp();
             at.clamp(begin, *end).duration_since(begin).div_duration_f64(end.duration_since(begin))
         });
         100.0 * passed.sum::<f64>() / self.days.len().max(1) as f64
     }
+}
+
+pub(super) fn booked_off<'c>(ctx: &'c PageContext<'_>, host: &HostName) -> Vec<&'c BookingView> {
+    ctx.status()
+        .bookings
+        .iter()
+        .filter(|booking| booking.host == *host && booking.wants == Wants::Off)
+        .collect()
+}
+
+/// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
+pub(super) fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
+    if periods.is_empty() {
+        return "off".to_owned();
+    }
+
+    let spans: Vec<_> = periods
+        .chunk_by(|period, next| period.until == next.from && period.open == next.open)
+        .map(|span| {
+            if span[0].open {
+                format!("may be on from {}", ctx.local.when(span[0].from))
+            } else {
+                format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
+            }
+        })
+        .collect();
+    spans.join(", ")
 }
 
 /// The name of a kind in the JSON, by which the style sheet colours it.

@@ -1,64 +1,127 @@
-//! The guests of the overview: each with its state, one button, and details that unfold.
+//! The guests of a host, each with its state and its button: briefly on its card, and with details
+//! that unfold on its page.
 
 use maud::{Markup, html};
 use spot_messages::{advice, list, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
-    CommandState, CommandView, CommandWant, GuestView, LeaseView, OtherwiseCode, RunCode,
+    CommandState, CommandView, CommandWant, GuestView, HostView, LeaseView, OtherwiseCode, RunCode,
     StateCode, escaped,
 };
 
 use super::buttons::{release_guest, start_guest, stop_guest};
 use super::page::{PageContext, encoded, host_path};
 
-/// With more guests than this, each host has a folded list of its own.
-const GUESTS_SHOWN: usize = 24;
-/// The address of the list.
-pub(super) const ADDRESS: &str = "/#guests-title";
+/// A card shows this many guests, and folds the others.
+const SHOWN_ON_CARD: usize = 6;
+/// The same for the page of a host.
+const SHOWN_ON_PAGE: usize = 12;
 
-/// On a phone the guests are below the first screen, so the headline has a link to them.
-pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
-    html! {
-        @if all(ctx).next().is_some() { a.button.shortcut href="#guests-title" { "Guests ↓" } }
-    }
+/// Which guests keep their place when there is no room for all, in that order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Interest {
+    Requested,
+    InUse,
+    CanBeStarted,
+    NeedsNothing,
 }
 
-/// The guests by their numbers, so that none changes its place when it starts or stops.
-pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
-    let mut guests: Vec<_> = all(ctx).collect();
-    guests.sort_by_key(|guest| guest.vmid);
-    let mut folded = if guests.len() > GUESTS_SHOWN { std::mem::take(&mut guests) } else { vec![] };
-    folded.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
+/// The guests on the card of their host. One that simply runs is only a name.
+pub(super) fn on_card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    shortened(ctx, host, SHOWN_ON_CARD, chips)
+}
 
+/// The guests on the page of their host.
+pub(super) fn section(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     html! {
-        section.card aria-labelledby="guests-title" {
-            h2 id="guests-title" { "Guests" }
-            div id="guests" data-live {
-                @if all(ctx).next().is_none() { p.empty { "spot has not seen any guests." } }
-                (rows(ctx, &guests))
-                @for guests in folded.chunk_by(|guest, next| guest.host == next.host) {
-                    @let host = guests[0].host.as_str();
-                    details.more id={ "guests-of-" (encoded(host)) } {
-                        summary { "On " (escaped(host)) " (" (guests.len()) ")" }
-                        (rows(ctx, guests))
-                    }
-                }
-            }
-            // Outside the live part, which would lose what is being typed.
-            @if ctx.offers_actions() {
-                form.search.other method="get" action="/ask/guest" {
-                    label.small for="guest" { "Start a guest by its name or number" }
-                    input id="guest" name="name" type="text" maxlength="63" required
-                        autocapitalize="none" autocomplete="off";
-                    button type="submit" { (phrase!(PAGE, "start")) }
+        div.notes id="guests" data-live {
+            @if on_host(ctx, host).next().is_some() {
+                section.card aria-labelledby="guests-title" {
+                    h2 id="guests-title" { "Guests" }
+                    (shortened(ctx, host, SHOWN_ON_PAGE, rows))
                 }
             }
         }
     }
 }
 
-fn all<'c>(ctx: &'c PageContext<'_>) -> impl Iterator<Item = &'c GuestView> {
-    ctx.status().guests.iter().chain(&ctx.published.stopped)
+/// It must stand outside the live parts, which would lose what is being typed.
+pub(super) fn start_by_name(ctx: &PageContext<'_>) -> Markup {
+    html! {
+        @if ctx.offers_actions() {
+            form.search.other method="get" action="/ask/guest" {
+                label.small for="guest" { "Start a guest by its name or number" }
+                input id="guest" name="name" type="text" maxlength="63" required
+                    autocapitalize="none" autocomplete="off";
+                button type="submit" { (phrase!(PAGE, "start")) }
+            }
+        }
+    }
+}
+
+/// The `limit` most interesting guests of a host, and the others in a folded list. Both are in the
+/// order of their numbers, so that a guest keeps its place when it starts or stops.
+fn shortened(
+    ctx: &PageContext<'_>,
+    host: &HostView,
+    limit: usize,
+    draw: fn(&PageContext<'_>, &[&GuestView]) -> Markup,
+) -> Markup {
+    let mut shown: Vec<_> = on_host(ctx, host).collect();
+    shown.sort_by_cached_key(|guest| (interest(ctx, guest), guest.vmid));
+    // Folding a single guest would save no room.
+    let mut folded = if shown.len() > limit + 1 { shown.split_off(limit) } else { Vec::new() };
+    shown.sort_by_key(|guest| guest.vmid);
+    folded.sort_by_key(|guest| guest.vmid);
+
+    html! {
+        @if !shown.is_empty() { (draw(ctx, &shown)) }
+        @if !folded.is_empty() {
+            details.more id={ "guests-of-" (encoded(host.name.as_str())) } {
+                summary { (folded.len()) " more guests" }
+                (draw(ctx, &folded))
+            }
+        }
+    }
+}
+
+fn interest(ctx: &PageContext<'_>, guest: &GuestView) -> Interest {
+    if guest.asked.is_some() || guest.started_on_request || request_of_user(ctx, guest).is_some() {
+        Interest::Requested
+    } else if guest.in_use.is_some() {
+        Interest::InUse
+    } else if can_start(ctx, guest) {
+        Interest::CanBeStarted
+    } else {
+        Interest::NeedsNothing
+    }
+}
+
+fn on_host<'c>(ctx: &'c PageContext<'_>, host: &HostView) -> impl Iterator<Item = &'c GuestView> {
+    ctx.status().guests.iter().chain(&ctx.published.stopped).filter(|guest| guest.host == host.name)
+}
+
+fn chips(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
+    html! {
+        ul.chips aria-label="Guests" { @for guest in guests {
+            @let word = state_word(ctx, guest);
+            // A full or a hollow dot says as much.
+            @let is_shown_by_dot = matches!(word, "running" | "stopped");
+            li data-guest=(guest.vmid) data-run=(escaped(word)) {
+                span {
+                    a href={ (host_path(&guest.host)) "#guest-" (guest.vmid) } {
+                        @if let Some(name) = &guest.name { (escaped(name)) }
+                        @else { (guest.kind) " " (guest.vmid) }
+                    }
+                    span.dim {
+                        span.unseen[is_shown_by_dot] { " " (escaped(word)) }
+                        (remarks(ctx, guest))
+                    }
+                }
+                @if ctx.offers_actions() { " " (buttons(ctx, guest)) }
+            }
+        } }
+    }
 }
 
 /// Whether `spot` has seen the guest stop.
@@ -104,7 +167,8 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
                             strong { (guest.kind) " " (guest.vmid) }
                         }
                     }
-                    " " span.dim { (state(ctx, guest)) }
+                    @let word = escaped(state_word(ctx, guest));
+                    " " span.dim { span.badge data-run=(word) { (word) } (remarks(ctx, guest)) }
                 }
                 (details(ctx, guest))
             }
@@ -145,10 +209,9 @@ fn stop_command<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c C
         .find(|command| command.want == CommandWant::StopGuest && command.guest == Some(guest.vmid))
 }
 
-fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+fn state_word<'g>(ctx: &PageContext<'_>, guest: &'g GuestView) -> &'g str {
     let is_running = guest.status == RunCode::Running;
-    let stop = if is_running { stop_command(ctx, guest) } else { None };
-    let word = if stop.is_some_and(|stop| !stop.has_ended()) {
+    if is_running && stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended()) {
         "stopping"
     } else if guest.asked.is_some() && !is_running {
         "waiting"
@@ -158,18 +221,27 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         "stopped"
     } else {
         guest.status.as_str()
-    };
+    }
+}
+
+/// What follows the state of a guest: its use, its request, and a stop that has failed.
+fn remarks(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    let mut remarks = Vec::new();
+    if guest.in_use.is_some() {
+        remarks.push("in use".to_owned());
+    }
+    if let Some(asked) = guest.asked.as_ref().filter(|asked| asked.host != guest.host) {
+        remarks.push(format!("will run on {}", escaped(asked.host.as_str())));
+    }
+    if let Some(until) = request_of_user(ctx, guest).and_then(|lease| lease.until) {
+        remarks.push(format!("requested by you until {}", ctx.local.when(until)));
+    }
+    let failed_stop = stop_command(ctx, guest)
+        .filter(|stop| stop.state == CommandState::Cancelled && guest.status == RunCode::Running);
 
     html! {
-        span.badge data-run=(escaped(word)) { (escaped(word)) } " on " (escaped(guest.host.as_str()))
-        @if guest.in_use.is_some() { ", in use" }
-        @if let Some(asked) = &guest.asked { ", will run on " (escaped(asked.host.as_str())) }
-        @if let Some(until) = request_of_user(ctx, guest).and_then(|lease| lease.until) {
-            ", requested by you until " (ctx.when(until))
-        }
-        @if let Some(failed) = stop.filter(|stop| stop.state == CommandState::Cancelled) {
-            br; span.fault { (ctx.sentence(&failed.sentence)) }
-        }
+        @if !remarks.is_empty() { " (" (remarks.join(", ")) ")" }
+        @if let Some(failed) = failed_stop { br; span.fault { (ctx.sentence(&failed.sentence)) } }
     }
 }
 
@@ -178,7 +250,6 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
         @if guest.name.is_none() { dt { "Name" } dd { "Not known yet. PVE reports it only while the host is on." } }
-        dt { "Host" } dd { a href=(host_path(&guest.host)) { (escaped(guest.host.as_str())) } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }
             dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }

@@ -10,8 +10,8 @@ use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, escaped};
 
 use super::buttons::turning_off;
-use super::page::PageContext;
-use super::{guests, problem_titles, problems};
+use super::page::{PageContext, is_skipped_backup};
+use super::{problem_titles, problems};
 
 /// More hosts than this are counted instead of named. It also limits the faults below the title.
 const NAMED_AT_MOST: usize = 3;
@@ -49,6 +49,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
     let mut unlisted = ctx.unlisted_faults();
     let lead = lead(status, &mut unlisted);
     let is_bad = !matches!(lead, Lead::AllIsWell);
+    let skipped_backups = status.holds.iter().filter(|block| is_skipped_backup(block)).count();
     let below = status.problems.iter().filter(
         |problem| !matches!(lead, Lead::Problem(in_title) if std::ptr::eq(in_title, *problem)),
     );
@@ -68,10 +69,9 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
                 }
                 @for fault in unlisted.iter().take(NAMED_AT_MOST) { p.fault { (ctx.sentence(fault)) } }
             }
-            (guests::shortcut(ctx))
             p.next {
                 @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }
-                @match status.blocked_actions() {
+                @match status.blocked_actions().saturating_sub(skipped_backups) {
                     0 => {},
                     // The count would include the fault that the title has just named.
                     _ if is_bad => {},

@@ -18,7 +18,7 @@ use super::buttons::HostAction;
 use super::card::{self, framed, is_hint};
 use super::page::{PageContext, encoded, refusal};
 use super::{
-    Web, another_hour, bookings, history, host_controls, login, problems, under_way, week,
+    Web, another_hour, bookings, guests, history, host_controls, login, problems, under_way, week,
 };
 
 /// How many journal entries the page shows.
@@ -67,10 +67,11 @@ pub(super) async fn page(
         (problems::list(&ctx, host_problems))
         h2.unseen { "State" }
         div.pair {
-            section.whole id="hosts" data-live { (framed(&ctx, host, &details(&ctx, host, &past))) }
+            section.whole id="hosts" data-live { (framed(&ctx, host, &details(&ctx, host, &past), &Markup::default())) }
             (host_controls::more_actions(&ctx, host))
         }
         (bookings::list(&ctx, Some(&host.name)))
+        (guests::section(&ctx, host))
         (cluster_blocks_and_facts(&ctx, &why))
         (ctx.visitor())
         (week::of_host(&ctx, &past, host))
@@ -162,7 +163,6 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         }
         (listed(&blocks))
         (usage(&host.usage))
-        (guests(ctx, host))
         (listed(&hints))
     }
 }
@@ -222,22 +222,6 @@ fn usage(usage: &Usage) -> Markup {
                         li title="estimated from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
                     }
                 }
-            }
-        }
-    }
-}
-
-/// The guests that run on the host.
-fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    let known = |vmid| ctx.status().guests.iter().find(|guest| guest.vmid == vmid);
-    let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
-    let stopped = |vmid| known(vmid).is_some_and(|guest| guest.stop_record.is_some());
-    let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
-
-    html! {
-        @if !here.is_empty() && !matches!(host.state, StateCode::Off | StateCode::Starting) {
-            ul.chips aria-label={ "Guests on " (escaped(host.name.as_str())) } {
-                @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (escaped(name(vmid))) } }
             }
         }
     }

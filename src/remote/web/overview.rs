@@ -1,5 +1,5 @@
 //! `GET /`: the whole home at a glance. The most important parts come first: open problems, hosts
-//! and their buttons, what is in progress, then the guests and the summary.
+//! with their buttons and guests, what is in progress, then the summary.
 
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     if let Some(outlook) = &outlook {
         outlook.add_next_switches(&mut hosts, ctx.status().at);
     }
-    let next = outlook.and_then(|outlook| next_change(ctx.status(), &outlook));
+    let next = outlook.as_ref().and_then(|outlook| next_change(ctx.status(), outlook));
 
     let body = html! {
         (headline(&ctx, next))
@@ -50,14 +50,14 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
             h2.unseen id="hosts-title" { "Hosts" }
             @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and the policy names no host." } } @else {
                 div.hosts.many[hosts.len() > CARDS] {
-                    @for shown in &hosts { (card::card(&ctx, shown)) }
+                    @for shown in &hosts { (card::card(&ctx, shown, outlook.as_ref())) }
                 }
             }
         }
         (now::now(&ctx, &past))
         (gaps(&ctx))
         (ctx.visitor())
-        (guests::section(&ctx))
+        (guests::start_by_name(&ctx))
         (summary_tiles(&ctx))
         (footer(&ctx))
     };
@@ -105,7 +105,7 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
             }
             // The owner is notified of these, but they never join the list.
             @for event in status.holds.iter().filter(|block| block.code.has(Flag::Event)) {
-                div.note.warn { p { (ctx.sentence(&event.sentence)) } (ctx.remedy(&event.remedy)) }
+                div.note.warn { p { (ctx.sentence_of_block(event)) } (ctx.remedy(&event.remedy)) }
             }
             @if status.here.is_none() {
                 p.note.warn {

@@ -17,7 +17,7 @@ use spot_service::problems::host_fault;
 
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
-use super::prose::{capitalised, full_stop, user_name, with_code};
+use super::prose::{capitalised, full_stop, user_name, with_code, with_names_of_buttons};
 use super::{Web, buttons};
 
 /// With more hosts than this, cards are smaller, and blocks are grouped by kind.
@@ -153,6 +153,7 @@ impl<'a> PageContext<'a> {
         let text = text.reworded(|words, _| web_user::unmarked(words));
         let text = self.local.with_names(&text, &self.names);
         let pieces = text.pieces().into_iter().filter(|(piece, _)| !piece.is_empty());
+        let plain = |piece: &str| with_names_of_buttons(&escaped(piece), |word| self.is_host(word));
 
         html! {
             @for (place, (piece, offer)) in pieces.enumerate() {
@@ -162,8 +163,8 @@ impl<'a> PageContext<'a> {
                     @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
                     a.offer href=(address) { (escaped(&label)) }
                 } @else if place == 0 {
-                    (self.with_code(&capitalised(&escaped(piece), |word| self.is_name(word))))
-                } @else { (self.with_code(&escaped(piece))) }
+                    (self.with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
+                } @else { (self.with_code(&plain(piece))) }
             }
             (full_stop(&text))
         }
@@ -215,6 +216,13 @@ impl<'a> PageContext<'a> {
         format!("{} – {end}", with_day(from))
     }
 
+    pub(super) fn sentence_of_block(&self, block: &BlockView) -> Markup {
+        html! {
+            @if is_skipped_backup(block) { strong { "A backup will be skipped." } " " }
+            (self.sentence(&block.sentence))
+        }
+    }
+
     pub(super) fn blocked(&self, block: &BlockView) -> Markup {
         self.blocked_with(block, &Markup::default())
     }
@@ -223,7 +231,7 @@ impl<'a> PageContext<'a> {
         html! {
             li.hold.bad[self.is_fault(block)] {
                 p {
-                    (self.sentence(&block.sentence))
+                    (self.sentence_of_block(block))
                     @if let Some(until) = block.until { (self.time_note(block.until_label(), until)) }
                 }
                 (self.remedy(&block.remedy))
@@ -314,6 +322,11 @@ impl<'a> PageContext<'a> {
         let title = format!("{title} · {}", escaped(cluster));
         document(&title, &content)
     }
+}
+
+/// Whether the block is about a backup whose host is kept off on purpose. No action waits for it.
+pub(super) fn is_skipped_backup(block: &BlockView) -> bool {
+    block.code == BlockCode::BackupHeldOff && block.guest.is_none()
 }
 
 /// The URL of a host's page.

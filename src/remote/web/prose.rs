@@ -68,12 +68,44 @@ fn with_commands(words: &str, is_host: &dyn Fn(&str) -> bool) -> Markup {
     }
 }
 
+/// `words` with the name of a page or a button in place of each command that has one.
+pub(super) fn with_names_of_buttons(words: &str, is_host: impl Fn(&str) -> bool) -> String {
+    let is_subject = |word: &str| is_host(word) || word == "VMID" || word.parse::<u32>().is_ok();
+    let mut reworded = String::new();
+    let mut rest = words;
+    while let Some((before, after)) = rest.split_once("spot") {
+        let length =
+            if after.starts_with(' ') { length_of_arguments(after, &is_subject) } else { 0 };
+        let (arguments, beyond) = after.split_at(length);
+        let (verb, name) = match arguments.split_whitespace().collect::<Vec<_>>()[..] {
+            ["status"] => ("open", "the overview".to_owned()),
+            ["why", host] if is_host(host) => ("open", format!("the page of {host}")),
+            ["why", _guest] => ("open", "the page of its host".to_owned()),
+            ["up", "--guest", _guest] => ("press", "the guest's Start button".to_owned()),
+            _ => {
+                reworded += &format!("{before}spot");
+                rest = after;
+                continue;
+            }
+        };
+
+        let (before, beyond) =
+            before.strip_suffix('`').zip(beyond.strip_prefix('`')).unwrap_or((before, beyond));
+        reworded += &match before.strip_suffix("run ") {
+            Some(before) => format!("{before}{verb} {name}"),
+            None => format!("{before}{name}"),
+        };
+        rest = beyond;
+    }
+    reworded + rest
+}
+
 /// How much of the text after `spot` belongs to the command: its verb, hosts and options.
 fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
     let mut length = 0;
     let mut previous = "";
     for with_punctuation in text.split(' ').skip(1) {
-        let word = with_punctuation.trim_end_matches([',', ';', ':', '.', ')']);
+        let word = with_punctuation.trim_end_matches([',', ';', ':', '.', ')', '`']);
         let is_verb = length == 0;
         let is_value = previous.starts_with("--") && word.starts_with(char::is_numeric);
         if !(is_verb || is_value || word.starts_with("--") || is_host(word)) {
@@ -125,6 +157,19 @@ mod tests {
         ] {
             let is_name = |word: &str| ["rig", "anna", "backup"].contains(&word);
             assert_eq!(capitalised(text, is_name) + full_stop(text), shown);
+        }
+    }
+
+    #[test]
+    fn a_command_is_replaced_only_if_a_page_or_a_button_does_the_same() {
+        for (text, shown) in [
+            ("cancel one; spot status lists them", "cancel one; the overview lists them"),
+            ("`spot why rig` shows what spot needs", "the page of rig shows what spot needs"),
+            ("or run `spot up --guest 201` once", "or press the guest's Start button once"),
+            ("run `spot status --verbose`", "run `spot status --verbose`"),
+            ("edit spot.yaml, then run spot check", "edit spot.yaml, then run spot check"),
+        ] {
+            assert_eq!(with_names_of_buttons(text, |word| word == "rig"), shown);
         }
     }
 

@@ -10,11 +10,11 @@ use axum::response::Response;
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
 use spot_messages::{phrase, with_capital};
-use spot_planner::ledger::{OnKind, Wants};
-use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, kind_name};
-use spot_planner::status::{BookingView, ClusterHistory, HostView, escaped};
+use spot_planner::ledger::OnKind;
+use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, days, kind_name};
+use spot_planner::status::{ClusterHistory, HostView, escaped};
 
-use super::chart::{Chart, code};
+use super::chart::{Chart, booked_off, code, in_words};
 use super::page::{PageContext, encoded, host_path};
 use super::{Web, bookings, energy, login, windows};
 
@@ -148,7 +148,7 @@ fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup 
     let kinds: BTreeSet<_> = drawn.iter().map(|period| period.kind).collect();
 
     html! {
-        (chart.bars(&label, &drawn, &booked_off(ctx, hours)))
+        (chart.bars(&label, &drawn, &booked_off(ctx, &hours.host)))
         (beside)
         @if !drawn.is_empty() {
             details.causes id={ "hours-of-" (encoded(hours.host.as_str())) } {
@@ -161,44 +161,17 @@ fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup 
     }
 }
 
-fn booked_off<'c>(ctx: &'c PageContext<'_>, hours: &HostWeek) -> Vec<&'c BookingView> {
-    ctx.status()
-        .bookings
-        .iter()
-        .filter(|booking| booking.host == hours.host && booking.wants == Wants::Off)
-        .collect()
-}
-
-/// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
-fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
-    if periods.is_empty() {
-        return "off".to_owned();
-    }
-
-    let spans: Vec<_> = periods
-        .chunk_by(|period, next| period.until == next.from && period.open == next.open)
-        .map(|span| {
-            if span[0].open {
-                format!("may be on from {}", ctx.local.when(span[0].from))
-            } else {
-                format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
-            }
-        })
-        .collect();
-    spans.join(", ")
-}
-
 /// What the colours below each bar leave unexplained.
 fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
     let ctx = chart.ctx;
     let has_open = week.hosts.iter().flat_map(|hours| &hours.planned).any(|period| period.open);
-    let has_booked = week.hosts.iter().any(|hours| !booked_off(ctx, hours).is_empty());
+    let has_booked = week.hosts.iter().any(|hours| !booked_off(ctx, &hours.host).is_empty());
     html! {
         ul.legend {
             li { span.key.off {} "Off" }
             @if chart.begins_unknown() { li { span.key.unknown {} "Unknown" } }
             @if has_booked { li { span.key.booked {} "Booked off" } }
-            @if has_open { li { span.key.open data-on="schedule" {} "Pale: may be on, end unknown" } }
+            @if has_open { li { span.key.open data-on="schedule" {} "May be on" } }
             li { span.key.now {} "Now" }
         }
     }

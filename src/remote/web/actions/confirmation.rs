@@ -2,21 +2,21 @@
 
 use axum::response::Response;
 use maud::{Markup, html};
+use spot_messages::list;
+use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    BlockView, CommandPreview, DoorView, ModeCode, MoveView, ServiceTrouble, escaped,
+    BlockView, CommandPreview, DoorView, GuestPreview, HostView, ModeCode, MoveView,
+    ServiceTrouble, escaped,
 };
 use spot_service::CommandReply;
 
 use super::form::{Action, ActionForm};
 use super::keep_on::LaterEnds;
+use super::{durations, time_fields};
 use crate::web::auth::Session;
-use crate::web::buttons::{HostAction, encoded};
-use crate::web::page::{PageContext, host_path};
-use crate::web::{bookings, door_page};
-
-/// The durations offered, in hours.
-const HOURS: [(&str, &str); 6] =
-    [("1", "1 h"), ("2", "2 h"), ("4", "4 h"), ("8", "8 h"), ("24", "1 day"), ("72", "3 days")];
+use crate::web::buttons::HostAction;
+use crate::web::door_page;
+use crate::web::page::{PageContext, host_path, is_skipped_backup};
 
 /// The answer of the service to a request for a preview.
 pub(super) type PreviewResult = Result<CommandReply, ServiceTrouble>;
@@ -91,16 +91,20 @@ pub(super) fn page(
         }
         h1 { (title) "?" }
         form.card.ask method="post" {
-            @if is_booking { (bookings::fields(ctx, &given.from, &given.until)) }
+            @if is_booking { (time_fields::booking(ctx, given)) }
+            @if let Action::Book(Wants::Off, host) = action { (all_hosts_field(ctx, host, given)) }
             (effects_section(ctx, action, given, preview, door))
             div.fields {
                 @if let Some(ends) = &later_ends { (ends.links(ctx, given)) }
-                @else if is_possible && door.is_none() && (is_up || is_down) { (duration_links(given)) }
+                @else if is_possible && door.is_none() && (is_up || is_down) { (durations::links(ctx, action, given)) }
                 @if door.is_none() && is_up && (is_possible || has_time) {
-                    (end_field(given))
-                    @if later_ends.is_none() { (start_later_field(given)) }
+                    (time_fields::end(ctx, given, "Or until"))
+                    @if later_ends.is_none() { (time_fields::start_later(given)) }
                 }
-                @if is_down && (is_possible || has_time) { (return_date_field(ctx, given)) }
+                @if is_down && (is_possible || has_time) {
+                    (time_fields::end(ctx, given, "Or until"))
+                    p.small { "A day without a time means the start of that day." }
+                }
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="hours" value=(given.hours);
@@ -116,7 +120,7 @@ pub(super) fn page(
                         @else if is_down && has_to_wait(preview) { "Turn off when possible" }
                         @else { (title) }
                     }
-                    a.button href=(action.result_page()) { "Back" }
+                    a.button.back href=(action.result_page()) { "Back" }
                 }
             }
         }
@@ -143,9 +147,9 @@ fn effects_section(
             @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
                 p.note.warn { (ctx.sentence(why)) }
             }
-            @if is_possible && was_submitted && !given.times_were_shown() {
+            @if is_possible && was_submitted && !given.was_previewed(ctx) {
                 p.note role="status" {
-                    "Nothing has been done yet. This preview now uses the time you entered. "
+                    "Nothing has been done yet. This preview now uses what you entered. "
                     "Check it, and confirm."
                 }
             } @else if was_submitted && ends_more_than_was_shown(action, given, preview) {
@@ -155,59 +159,29 @@ fn effects_section(
                 }
             }
             (what_happens(ctx, action, preview))
+            @if given.all {
+                @for sentence in ctx.status().sleepers().left_out { p.note { (ctx.sentence(&sentence)) } }
+            }
             @if is_possible && !is_booking && ctx.status().mode == ModeCode::DryRun {
                 p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
             }
             input type="hidden" name="shown_from" value=(given.from);
             input type="hidden" name="shown_until" value=(given.until);
+            input type="hidden" name="shown_hosts" value=(given.all_hosts(ctx));
             input type="hidden" name="others" value=(reasons_of_others(preview));
             input type="hidden" name="ends" value=(ended_instructions(preview));
         }
     }
 }
 
-fn end_field(given: &ActionForm) -> Markup {
+/// The choice to book all hosts off, like `spot down --all`.
+fn all_hosts_field(ctx: &PageContext<'_>, host: &HostView, given: &ActionForm) -> Markup {
+    let hosts = ctx.status().sleepers().hosts;
     html! {
-        label for="until" { "Or until a time of your choice" }
-        input id="until" name="until" type="datetime-local" value=(given.until);
-    }
-}
-
-fn start_later_field(given: &ActionForm) -> Markup {
-    html! {
-        details.more open[!given.from.is_empty()] {
-            summary { "Start later" }
-            label for="from" { "From " }
-            input id="from" name="from" type="datetime-local" value=(given.from);
-        }
-    }
-}
-
-fn return_date_field(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
-    let tomorrow = ctx.local.at(ctx.status().at).date().tomorrow().ok();
-    let label = "Or until a date, for example the end of a holiday";
-    let meaning = "The host follows its schedule again from the start of that day.";
-    html! {
-        label for="until" { (label) }
-        input id="until" name="until" type="date" min=[tomorrow] value=(given.until)
-            aria-describedby="until-help";
-        p.small id="until-help" { (meaning) }
-    }
-}
-
-/// The choice of durations. They are links, so that choosing one loads the preview for it.
-fn duration_links(given: &ActionForm) -> Markup {
-    let all = std::iter::once(("", "Default")).chain(HOURS);
-    let from = match given.from.as_str() {
-        "" => String::new(),
-        from => format!("&from={}", encoded(from)),
-    };
-    html! {
-        p.label id="length" { "For how long" }
-        ul.lengths aria-labelledby="length" {
-            @for (hours, name) in all {
-                @let current = (hours == given.hours && given.until.is_empty()).then_some("true");
-                li { a href={ "?hours=" (hours) (from) } aria-current=[current] { (name) } }
+        @if given.all || (hosts.len() > 1 && hosts.contains(&host.name)) {
+            label.check {
+                input id="all-hosts" name="all" type="checkbox" value="true" checked[given.all];
+                "All hosts that may sleep (" (escaped(&list(&hosts))) ")"
             }
         }
     }
@@ -215,7 +189,7 @@ fn duration_links(given: &ActionForm) -> Markup {
 
 fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult) -> Markup {
     let refused = |sentence: &str, remedy: Markup| {
-        html! { p.note.bad { strong { (ctx.sentence(sentence)) } " " (remedy) } }
+        html! { p.note.bad { strong { (ctx.text(&sentence.into())) } " " (remedy) } }
     };
     let (sentences, others, effects, plan) = match preview {
         Ok(CommandReply::Preview { sentences, others, effects, plan, .. }) => {
@@ -242,13 +216,20 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         // The service chooses the host of a guest, so what the start adds is shown.
         (Some(_), None) => !ctx.status().holds.contains(block),
     };
-    let blocks: Vec<&BlockView> = plan.holds.iter().filter(is_relevant).collect();
+    let (mut skipped, blocks): (Vec<&BlockView>, Vec<&BlockView>) =
+        plan.holds.iter().filter(is_relevant).partition(|block| is_skipped_backup(block));
+    // Only a backup that this action costs belongs here, and the reply may have named it already.
+    skipped.retain(|backup| {
+        let is_new = !ctx.status().holds.contains(backup);
+        is_new && is_for_now && !sentences.iter().any(|said| *said == backup.sentence)
+    });
 
     // Blocked actions are listed below with their remedies.
     let stays_on = reasons_to_stay_on(preview);
     let not_about_others = sentences.iter().filter(|sentence| !others.contains(sentence));
 
     html! {
+        @for effect in effects { (guests_in_use(ctx, effect)) }
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
                 @for reason in stays_on { p { strong { (ctx.sentence(reason)) } } }
@@ -257,6 +238,7 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         @for sentence in others { p.note.warn { (ctx.text(sentence)) } }
         ul.plain {
             @for sentence in not_about_others { li.move { (ctx.text(sentence)) } }
+            @for backup in skipped { li.move { (ctx.sentence_of_block(backup)) } }
         }
         @if is_for_now && !blocks.is_empty() {
             h2 { "Blocked for now" }
@@ -288,12 +270,27 @@ fn reasons_to_stay_on(preview: &PreviewResult) -> Vec<&String> {
     }
 }
 
-/// What will happen to each guest of a host, now or when it can turn off.
+/// A warning for each guest that somebody is using, with what will happen to it.
+fn guests_in_use(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
+    let subject = if effect.later_guests.is_empty() { "It" } else { "When its host turns off, it" };
+    html! {
+        @for guest in effect.guests.iter().chain(&effect.later_guests).filter(|guest| guest.in_use) {
+            @let outcome = GuestPreview { in_use: false, ..guest.clone() }.what_will_happen();
+            p.note.warn {
+                strong { (ctx.title(&ctx.guest(guest.guest))) " is in use." }
+                " " (subject) " " (ctx.localise(&outcome)) "."
+            }
+        }
+    }
+}
+
+/// What will happen to each idle guest of a host, now or when it can turn off.
 fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
     let (heading, guests) = match effect.later_guests.as_slice() {
         [] => ("Guests", effect.guests.as_slice()),
         later => ("When it turns off", later),
     };
+    let guests: Vec<_> = guests.iter().filter(|guest| !guest.in_use).collect();
     html! {
         @if !guests.is_empty() {
             h2 { (heading) }

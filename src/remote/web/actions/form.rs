@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::civil::{DateTime, Time};
 use serde::Deserialize;
-use spot_messages::with_capital;
+use spot_messages::{list, with_capital};
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{DoorView, HostView};
 use spot_service::{Command, CommandReply, GuestRef};
 
 use crate::web::buttons::HostAction;
-use crate::web::guests;
 use crate::web::page::{PageContext, host_path};
 
 impl HostAction {
@@ -134,9 +134,7 @@ impl Action {
         match self {
             Action::Host(_, host) => host_path(&host.name),
             Action::Book(..) | Action::CancelBooking(_) => "/week".to_owned(),
-            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => {
-                guests::ADDRESS.to_owned()
-            }
+            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => "/".to_owned(),
         }
     }
 
@@ -169,9 +167,18 @@ pub(super) struct ActionForm {
     /// The beginning for which the effects were shown.
     #[serde(default)]
     pub shown_from: String,
-    /// When the command ends, in the zone of the page: a day, or a day and a time.
+    /// When the command ends, in the zone of the page: a day, a time of day, or both.
     #[serde(default)]
     pub until: String,
+    /// The day of the end, if that was entered apart from its time.
+    #[serde(default)]
+    pub until_day: String,
+    /// A booking to be off is for all hosts that may sleep.
+    #[serde(default)]
+    pub all: bool,
+    /// The hosts that `all` stood for when the effects were shown.
+    #[serde(default)]
+    pub shown_hosts: String,
     /// The end for which the effects were shown.
     #[serde(default)]
     pub shown_until: String,
@@ -191,8 +198,37 @@ pub(super) struct ActionForm {
 }
 
 impl ActionForm {
+    /// Adds the day to an end that is only a time of day.
+    pub fn complete_end(&mut self, ctx: &PageContext<'_>) {
+        let day = std::mem::take(&mut self.until_day);
+        if self.until.is_empty() {
+            self.until = day;
+        } else if !day.is_empty() {
+            self.until = format!("{day}T{}", self.until);
+        } else if let Some(end) = self.first_after_start(ctx, &self.until) {
+            self.until = end.strftime("%Y-%m-%dT%H:%M").to_string();
+        }
+    }
+
+    /// When the action begins, on the clock of the page.
+    pub fn start(&self, ctx: &PageContext<'_>) -> DateTime {
+        self.from.parse().unwrap_or_else(|_| ctx.local.at(ctx.status().at).datetime())
+    }
+
+    /// When the clock first shows a time such as `23:00` after the action has begun.
+    fn first_after_start(&self, ctx: &PageContext<'_>, time: &str) -> Option<DateTime> {
+        let start = self.start(ctx);
+        let same_day = start.date().to_datetime(Time::strptime("%H:%M", time).ok()?);
+        if start < same_day { Some(same_day) } else { same_day.tomorrow().ok() }
+    }
+
+    /// The hosts that `all` stands for, as the field `shown_hosts` has them.
+    pub fn all_hosts(&self, ctx: &PageContext<'_>) -> String {
+        if self.all { list(ctx.status().sleepers().hosts) } else { String::new() }
+    }
+
     /// The chosen duration, unless an end was entered in its place.
-    fn seconds(&self) -> Option<u64> {
+    pub fn seconds(&self) -> Option<u64> {
         if !self.until.is_empty() {
             return None;
         }
@@ -236,7 +272,7 @@ impl ActionForm {
                 alone: false,
             },
             Wants::Off => Command::BookOff {
-                hosts,
+                hosts: if self.all { ctx.status().sleepers().hosts } else { hosts },
                 from: from.unwrap_or(ctx.status().at),
                 until,
                 for_seconds: None,
@@ -256,7 +292,10 @@ impl ActionForm {
         let now = ctx.status().at;
 
         let (sentence, remedy) = if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
-            ("A date is missing or incomplete", "Enter the full date.")
+            (
+                "A time is missing or incomplete",
+                "A start needs a day and a time, and an end needs at least one of them.",
+            )
         } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {
             ("The start is in the past", "Choose a later one.")
         } else if until.is_some_and(|until| until <= now) {
@@ -269,9 +308,11 @@ impl ActionForm {
         Some(CommandReply::Refused { sentence: sentence.to_owned(), remedy: remedy.into() })
     }
 
-    /// Whether the times in the fields are still those for which the preview was made.
-    pub fn times_were_shown(&self) -> bool {
-        self.from == self.shown_from && self.until == self.shown_until
+    /// Whether the times and the hosts are still those for which the preview was made.
+    pub fn was_previewed(&self, ctx: &PageContext<'_>) -> bool {
+        self.from == self.shown_from
+            && self.until == self.shown_until
+            && self.all_hosts(ctx) == self.shown_hosts
     }
 
     pub fn door<'s>(&self, ctx: &'s PageContext<'_>) -> Option<&'s DoorView> {

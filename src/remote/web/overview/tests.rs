@@ -351,7 +351,7 @@ fn many_hosts_and_guests_are_summarised() {
         .map(|n| hold("min_on", Some(&format!("pve{n}")), &format!("pve{n} may sleep, but")))
         .collect();
     status.holds = serde_json::from_value(json!(holds)).unwrap();
-    let guests: Vec<Value> = (100..300)
+    let guests: Vec<Value> = (100..400)
         .map(|vmid| {
             json!({ "vmid": vmid, "kind": "vm", "name": "web", "host": format!("pve{}", vmid % 32),
                 "status": "running", "put_away": null, "rule": null })
@@ -498,6 +498,7 @@ fn the_overview_shows_a_backup_that_a_paused_host_will_miss() {
 
     let text = read(&drawn(published, ClusterHistory::default()));
     assert_eq!(text.matches("backup job nightly needs this host").count(), 1, "{text}");
+    assert!(text.contains("A backup will be skipped.") && !text.contains("blocked"), "{text}");
 }
 
 #[test]
@@ -508,6 +509,24 @@ fn a_guest_of_a_starting_host_is_stopped_and_says_why_it_has_no_name() {
         "status": "unknown", "put_away": null }]);
     published.stopped = serde_json::from_value(guests).expect("guests");
 
-    let text = read(&drawn(published, ClusterHistory::default()));
-    says(&text, &["vm 301 stopped on host3", "PVE reports it only while the host is on."]);
+    let text = read(&page_of_host3(published, ClusterHistory::default()));
+    says(&text, &["vm 301 stopped", "PVE reports it only while the host is on."]);
+}
+
+#[test]
+fn all_hosts_means_neither_machines_nor_the_host_of_spot() {
+    let mut status = blank().status;
+    status.here = Some("guest 105".into());
+    status.hosts = vec![
+        host("host2", "awake", &json!({})),
+        host("host3", "resting", &json!({})),
+        host("nas", "awake", &json!({ "node": null })),
+    ];
+    let guests = json!([{ "vmid": 105, "kind": "ct", "name": "spot", "host": "host2",
+        "status": "running", "put_away": null }]);
+    status.guests = serde_json::from_value(guests).expect("guests");
+
+    let sleepers = status.sleepers();
+    assert_eq!(sleepers.hosts, [spot_model::HostName::from("host3")]);
+    assert_eq!(sleepers.left_out, ["host2 is left out, because spot runs on it"]);
 }

@@ -109,34 +109,15 @@
     source = null;
   };
 
-  // Each duration is a link to another page. Its address takes along what has been typed so far.
-  for (const link of document.querySelectorAll(".lengths a")) {
-    link.addEventListener("click", () => {
-      const address = new URL(link.href);
-      for (const field of document.querySelectorAll("#from, #because")) address.searchParams.set(field.name, field.value);
-      link.href = address.href;
-    });
+  // The result of an action is shown at once, even if no events arrive.
+  document.addEventListener("action-done", renew);
+
+  // A link to a guest unfolds its details.
+  const linked = document.getElementById(location.hash.slice(1));
+  if (linked?.matches("details")) {
+    for (let fold = linked; fold; fold = fold.parentElement.closest("details")) fold.open = true;
+    linked.scrollIntoView();
   }
-
-  // The preview follows the times that are typed, so that one press confirms what is shown.
-  const times = [...document.querySelectorAll(".ask #from, .ask #until")];
-  let lastEdit = 0;
-  const preview = async (edit) => {
-    if (edit !== lastEdit) return;
-    const address = new URL(location.href);
-    for (const field of times) address.searchParams.set(field.name, field.value);
-    try {
-      const answer = await fetch(address, { credentials: "same-origin" });
-      const fresh = new DOMParser().parseFromString(await answer.text(), "text/html").getElementById("effects");
-      if (fresh && edit === lastEdit) document.getElementById("effects").replaceChildren(...fresh.childNodes);
-    } catch (_) { /* The button then shows the preview first. */ }
-  };
-  for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++lastEdit));
-
-  // A typed end replaces the choice above it.
-  document.querySelector(".ask #until")?.addEventListener("input", () => {
-    document.querySelector(".lengths [aria-current]")?.removeAttribute("aria-current");
-  });
 
   if (parts().length) {
     document.addEventListener("visibilitychange", followIfVisible);

@@ -1,0 +1,60 @@
+//! The next 24 hours of a host as a bar on its card, from the same forecast as Week.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use jiff::Zoned;
+use maud::{Markup, html};
+use spot_planner::status::week::HostHours;
+
+use super::chart::{Chart, booked_off, in_words};
+use super::page::{PageContext, percent};
+
+const LENGTH: Duration = Duration::from_hours(24);
+const MARKED_HOURS: [i8; 4] = [0, 6, 12, 18];
+/// Where a mark has room for its label, in percent: clear of "now" and of the right edge.
+const LABELLED: Range<f64> = 16.0..94.0;
+
+pub(super) fn bar(ctx: &PageContext<'_>, hours: &HostHours) -> Markup {
+    let now = ctx.status().at;
+    let days = [(ctx.local.at(now), now + LENGTH)];
+    let chart = Chart { ctx, days: &days, known_since: now };
+
+    // The words have the real end of a time on, also if that is beyond the bar.
+    let (on_until, _) = hours.next_sleep(now + LENGTH);
+    let described = hours.periods.partition_point(|period| period.from < on_until);
+    let label = format!("Next 24 hours: {}", in_words(ctx, &hours.periods[..described]));
+    let periods: Vec<_> = hours.periods.iter().filter(|period| chart.shows(period)).collect();
+    let marks: Vec<_> = marked_times(&ctx.local.at(now))
+        .map(|time| (chart.position(time.timestamp()), time))
+        .filter(|(x, _)| 0.0 < *x && *x < 100.0)
+        .collect();
+
+    html! {
+        div.next-day {
+            svg.bars role="img" aria-label=(label) width="100%" height="16" {
+                (chart.periods(&periods, &booked_off(ctx, &hours.host)))
+                @for (x, _) in &marks {
+                    line.hour x1=(percent(*x)) x2=(percent(*x)) y1="65%" y2="100%" {}
+                }
+            }
+            svg.scale aria-hidden="true" width="100%" height="16" {
+                text y="13" { "now" }
+                @for (x, time) in marks.iter().filter(|(x, _)| LABELLED.contains(x)) {
+                    " " text x=(percent(*x)) y="13" text-anchor="middle" {
+                        (time.strftime("%H:%M").to_string())
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The marked hours of today and tomorrow.
+fn marked_times(now: &Zoned) -> impl Iterator<Item = Zoned> {
+    [now.date()]
+        .into_iter()
+        .chain(now.date().tomorrow())
+        .flat_map(|day| MARKED_HOURS.map(|hour| day.at(hour, 0, 0, 0)))
+        .filter_map(|time| time.to_zoned(now.time_zone().clone()).ok())
+}
