@@ -5,6 +5,7 @@
 
 mod everyday;
 mod scene;
+mod time_off;
 mod web;
 
 use scene::{Scene, assert_snapshot, screen, three_tiers};

@@ -16,6 +16,25 @@ fn keeping_a_host_on_for_longer() {
     scene.matches("keep-on");
 }
 
+#[test]
+fn a_time_of_day_is_enough_for_an_end() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00");
+    scene.at("Mon 18:30", "anna types the end without its day, and then makes mistakes");
+    for path in [
+        "/ask/up/host3?until=22:15",
+        "/ask/up/host3?until=01:00",
+        "/ask/book-on/host3?from=2026-01-10T20:00&until=02:00",
+        "/ask/book-on/host3?from=2026-01-10T20:00&until=02:00&until_day=2026-01-12",
+        "/ask/up/host3?until=25:00",
+        "/ask/up/host3?until_day=2028-01-01",
+        "/ask/guest/nobody",
+        "/ask/undo/host2",
+    ] {
+        confirmation(&mut scene, path);
+    }
+    scene.matches("web-typed-ends");
+}
+
 /// An evening with more `settings` for host3, and with more `events`.
 fn with_host3(settings: &str, events: &str) -> Scene {
     Scene::start(&format!(
@@ -59,6 +78,10 @@ events:
   - { at: Mon 22:00, load: { guest: 201, cpu: 60% } }
   - { at: Mon 23:40, load: { guest: 201, cpu: 1% } }",
     );
+    scene.at("Mon 22:30", "somebody is watching a film");
+    cards(&mut scene, "/");
+    confirmation(&mut scene, "/ask/down/host2");
+
     for (time, heading) in
         [("Mon 23:20", "only a film keeps host2 on"), ("Mon 23:50", "the film has ended")]
     {
@@ -184,8 +207,8 @@ fn a_voter_while_all_hosts_are_on() {
 fn wrong_guesses_show_the_form_that_works() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 10:00");
     for guess in [
-        "down --all",
-        "skip",
+        "holiday",
+        "skip host2 tonight",
         "schedule",
         "link",
         "saved",

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use jiff::tz::TimeZone;
 use spot_backend::Secret;
 use spot_planner::status::{ClusterHistory, Published};
-use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot_remote::web::{Doors, ProcessCounters, ServiceFeed, Web, WebSettings};
 use spot_service::{SearchResults, Submission};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -81,6 +81,21 @@ pub fn cards(scene: &mut Scene, path: &'static str) {
     scene.write(&format!("GET {path}\n{}", text_of(&format!("{cards}{details}"))));
 }
 
+/// Writes the text of the overview, from its headline to its last card.
+pub fn overview(scene: &mut Scene) {
+    let page = load(scene, "/");
+    let top = &page[page.find("<h1").expect(&page)..page.rfind("</article>").expect(&page)];
+    scene.write(&format!("GET /\n{}", text_of(top)));
+}
+
+/// Writes the status and the text of the page that a visitor gets at the door `films`.
+pub fn family_link(scene: &mut Scene) {
+    let page = load(scene, "/door/films?token=family");
+    let status = page.split(' ').nth(1).expect(&page);
+    let text = text_of(&page[page.find("<h1").expect(&page)..]);
+    scene.write(&format!("GET /door/films ({status})\n{text}"));
+}
+
 fn load(scene: &mut Scene, path: &'static str) -> String {
     let (mailbox, mut submissions) = mpsc::channel(1);
     let published = scene.published();
@@ -100,6 +115,8 @@ fn load(scene: &mut Scene, path: &'static str) -> String {
 
 async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, path: &str) -> String {
     let (_service, published) = watch::channel(published);
+    let mut doors = Doors::new(Default::default(), Default::default(), published.clone(), None);
+    doors.add("films", Some(Secret::new("family")), None, &Default::default());
     let feed = ServiceFeed {
         mailbox,
         published,
@@ -117,7 +134,7 @@ async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, pat
 
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("its address");
-    tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
+    tokio::task::spawn_local(Web::new(feed, settings).with_doors(doors).serve(listener));
 
     let login = "POST /login HTTP/1.0\r\nOrigin: http://spot\r\n\
                  Content-Type: application/x-www-form-urlencoded";
@@ -128,7 +145,8 @@ async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, pat
         .and_then(|line| line.split(';').next())
         .expect(&response);
 
-    request(address, &format!("GET {path} HTTP/1.0\r\nCookie: {cookie}"), "").await
+    let head = format!("GET {path} HTTP/1.0\r\nAccept: text/html\r\nCookie: {cookie}");
+    request(address, &head, "").await
 }
 
 async fn request(address: SocketAddr, head: &str, body: &str) -> String {
@@ -145,14 +163,24 @@ fn text_of(html: &str) -> String {
     let mut text = String::new();
     for part in html.split('<').skip(1) {
         let (tag, words) = part.split_once('>').expect("the end of a tag");
-        text += match tag.split(' ').next() {
+        let mark = match tag.split(' ').next() {
             Some("p" | "li" | "h2" | "dt" | "label" | "summary") => "\n",
+            // A chart is written as a screen reader reads it.
+            Some("svg") => {
+                let label =
+                    tag.split("aria-label=\"").nth(1).and_then(|rest| rest.split('"').next());
+                text += &format!("\n{}", label.unwrap_or_default());
+                continue;
+            }
+            Some("title" | "text") => continue,
+            Some("div") => "\n",
             Some("h3") => "\n# ",
             Some("dd") if !text.ends_with(' ') => ": ",
             Some("a" | "button") => "[",
             Some("/a" | "/button") => "] ",
             _ => "",
         };
+        text += mark;
         text += words;
     }
 
