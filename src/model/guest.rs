@@ -446,6 +446,8 @@ pub struct GuestFacts {
     /// The machine version of a running VM, as hosts list it: `pc-q35-9.2`, `pc-q35-9.2+pve1`.
     pub machine: Option<String>,
     pub hook_script: Option<HookScript>,
+    /// It has a hook script, on any storage.
+    pub has_hook_script: bool,
     /// Devices and folders of its host that a container mounts if they are there. It starts without
     /// them on a host that lacks them.
     pub optional_mounts: Vec<String>,

@@ -108,6 +108,11 @@ impl ObservedTask {
         self.kind == TaskKind::StopAll && self.starter == TaskStarter::System
     }
 
+    /// Whether its user is `root@pam` without a token, as for a script on the host.
+    pub fn is_by_root(&self) -> bool {
+        self.upid.ends_with(":root@pam:")
+    }
+
     /// Whether a person or another program started it.
     pub fn by_others(&self) -> bool {
         matches!(self.starter, TaskStarter::Person | TaskStarter::Program)

@@ -183,6 +183,7 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 let pending = PendingRequest { sent, ledger, seen };
                 questions.extend(task_questions(pending, host));
                 questions.extend(live_guests_question(pending, host));
+                questions.extend(hook_script_question(pending));
             }
             Request::PowerOff { host } => {
                 if seen.at.civil >= sent.requested_at + STOP_BEGINS_WITHIN {
@@ -235,10 +236,25 @@ fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Questi
     questions
 }
 
+/// The question that shows whether a guest that is being stopped has a hook script.
+fn hook_script_question(pending: PendingRequest<'_>) -> Option<Question> {
+    let request = &pending.sent.request;
+    let configuration = Question::Guest(request.guest()?);
+    (request.stops_guest() && pending.seen.age(&configuration).is_none()).then_some(configuration)
+}
+
 /// The questions for the first observation after the service has started. PVE's report lags, so it
 /// may not show the latest starts, stops and moves in the journal yet. The previous service had
-/// asked the hosts directly, but its answers are lost, so those hosts are asked again.
+/// asked the hosts directly, but its answers are lost, so those hosts are asked again. The
+/// configurations of guests that were just stopped show whether a hook script may have run.
 pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Question> {
+    let just_stopped = ledger.guests.iter().filter(|(guest, record)| {
+        ledger.is_stopping(**guest)
+            || record.stopped().is_some_and(|(stop, _)| {
+                now < stop.at + REPORT_KEPT_FOR && ledger.host(&stop.host).member
+            })
+    });
+
     ledger
         .guests
         .values()
@@ -249,6 +265,7 @@ pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Ques
         })
         .cloned()
         .map(Question::LiveGuests)
+        .chain(just_stopped.map(|(guest, _)| Question::Guest(*guest)))
         .collect()
 }
 

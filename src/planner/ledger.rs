@@ -72,7 +72,7 @@ pub use durations::{
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
-pub use entry::{BootCause, Entry, LeaveCause, Postponement, Sending, StopCause, Wants};
+pub use entry::{BootCause, Entry, LeaveCause, Postponement, ScriptRun, Sending, StopCause, Wants};
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
@@ -301,7 +301,9 @@ impl Ledger {
         let mut last_left: BTreeMap<HostName, Timestamp> = BTreeMap::new();
         for record in self.guests.values() {
             let moved = record.placed.as_ref().map(|placed| (&placed.from, placed.at));
-            let stopped = record.stopped().map(|(stop, _)| (&stop.host, stop.at));
+            let was_stopped = record.should_run() || record.is_off_after_request();
+            let stopped =
+                record.last.as_ref().filter(|_| was_stopped).map(|stop| (&stop.host, stop.at));
             for (host, at) in moved.into_iter().chain(stopped) {
                 let latest = last_left.entry(host.clone()).or_insert(at);
                 *latest = at.max(*latest);

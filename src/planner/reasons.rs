@@ -20,6 +20,7 @@ pub mod door_stop;
 pub(crate) mod early_end;
 pub(crate) mod facts;
 pub mod foreign_backups;
+pub(crate) mod hook_scripts;
 pub mod identity;
 pub mod idle;
 pub mod in_use;

@@ -73,6 +73,7 @@ pub fn facts(
         processors: if kind == GuestKind::Vm { processors(config) } else { None },
         machine: None,
         hook_script: local_hook_script(config, shared),
+        has_hook_script: hook_volume(config).is_some(),
         optional_mounts: optional_mounts(config)
             .filter(|path| !on_every_host(path, shared))
             .map(str::to_owned)

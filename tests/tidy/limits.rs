@@ -10,6 +10,8 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("commands for a host", "planner/ledger/undo_log", "UNDO_STEPS"),
     ("power-offs of one host", "planner/plan/hosts/hourly_limit", "POWER_OFFS_AN_HOUR"),
     ("a host that stays on", "planner/plan/hosts/questions", "UNRELIABLE_CARD_READ_EVERY"),
+    ("starts of one guest by", "planner/reasons/hook_scripts", "STARTS_AN_HOUR"),
+    ("starts of one guest by", "planner/reasons/hook_scripts", "SCRIPT_RUNS_FOR"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
     ("a running backup", "service/problems/symptoms", "WORK_LASTS_AT_MOST"),

@@ -20,8 +20,9 @@ use super::ChangeDetector;
 use super::hosts::LONG_UP;
 use crate::ledger::{
     AttemptKind, Entry, GuestRecord, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause, Ledger,
-    StopCause,
+    ScriptRun, StopCause,
 };
+use crate::reasons::hook_scripts;
 
 /// A guest that was just started or stopped may show its old state for this long.
 const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
@@ -41,6 +42,8 @@ enum StartCause<'a> {
     },
     /// PVE's "Start at boot", whoever switched the host on.
     HostBoot,
+    /// The hook script of this other guest, which `spot` has stopped.
+    HookScript(Vmid),
     Unknown,
 }
 
@@ -49,13 +52,14 @@ impl StartCause<'_> {
         matches!(self, StartCause::Person { is_overruled: false, .. })
     }
 
-    /// The cause as the journal has it, where an unknown one is empty.
+    /// The cause as the journal has it, where an unknown one is empty. A hook script is named by an
+    /// entry of its own.
     fn describe(&self) -> String {
         match self {
             StartCause::Spot => "started by spot".to_owned(),
             StartCause::Person { task, .. } => format!("started manually ({})", task.label),
             StartCause::HostBoot => "started with its host".to_owned(),
-            StartCause::Unknown => String::new(),
+            StartCause::HookScript(_) | StartCause::Unknown => String::new(),
         }
     }
 }
@@ -117,10 +121,11 @@ impl ChangeDetector<'_> {
             if let Some(restart) = self.restarted_by_hook(&entry) {
                 self.note(restart);
             }
-            let maintenance = self.maintenance_began(&entry);
+            let kind_of_run =
+                self.maintenance_began(&entry).or_else(|| self.started_by_script(&entry, observed));
             self.note(entry);
-            if let Some(began) = maintenance {
-                self.note(began);
+            if let Some(kind_of_run) = kind_of_run {
+                self.note(kind_of_run);
             }
         }
 
@@ -184,6 +189,19 @@ impl ChangeDetector<'_> {
             by_others: cause.counts_as_manual(),
             host: Some(observed.host.clone()),
         })
+    }
+
+    /// The entry that follows a `start` by a hook script. It must be made while the ledger still
+    /// has the guest as stopped.
+    fn started_by_script(&self, start: &Entry, observed: &ObservedGuest) -> Option<Entry> {
+        let Entry::GuestRunning { guest, .. } = *start else { return None };
+        let record = self.ledger.guest(guest);
+        let cause = self.start_cause(guest, observed, record.last.as_ref());
+        let StartCause::HookScript(script_of) = cause else { return None };
+
+        let is_due_back = record.should_run() && !record.is_only_requested();
+        let run = if is_due_back { ScriptRun::DueBack } else { ScriptRun::Unrequested };
+        Some(Entry::GuestStartedByScript { guest, host: observed.host.clone(), script_of, run })
     }
 
     /// Whether a task has started a guest since its last known stop, and none has stopped it again.
@@ -306,11 +324,6 @@ impl ChangeDetector<'_> {
         observed: &ObservedGuest,
         last: Option<&LastGuestEvent>,
     ) -> StartCause<'_> {
-        if self.ledger.has_request_for(guest) {
-            // A guest that is seen for the first time may have run before.
-            return if last.is_some() { StartCause::Spot } else { StartCause::Unknown };
-        }
-
         // The HA manager restarts a guest that went down with its host, in a task that seems to be
         // root's. A person who starts such a guest also leaves an HA task, which passes the request
         // on. So for these guests only HA tasks can show a manual start.
@@ -321,6 +334,17 @@ impl ChangeDetector<'_> {
             .filter(|task| task.ha || !is_recovered)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
+
+        // This comes first, because the drain may have asked the guest to stop already.
+        if let Some(script_of) = task.and_then(|task| hook_scripts::origin_of(self.seen, task))
+            && !hook_scripts::is_started_too_often(self.ledger.guest(guest), self.at)
+        {
+            return StartCause::HookScript(script_of);
+        }
+        if self.ledger.has_request_for(guest) {
+            // A guest that is seen for the first time may have run before.
+            return if last.is_some() { StartCause::Spot } else { StartCause::Unknown };
+        }
 
         match task {
             Some(task) if self.by_person(task) => {

@@ -11,13 +11,19 @@ use spot_model::operation::OperationEvent;
 use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 
-use crate::ledger::{Effect, Entry, Lease, LeaseOrigin, Ledger, RunOrigin, StopCause, Wants};
+use crate::ledger::{
+    Effect, Entry, Lease, LeaseOrigin, Ledger, RunOrigin, ScriptRun, StopCause, Wants,
+};
 use crate::reasons::{Facts, lease, outage};
 
 /// Whether a guest that `spot` stops now for the power-off of `host` stays off when the host is
 /// back. It does if it ran only for a request that has ended. After a drain, an outage or a test
-/// wake, every guest that ran is started again.
+/// wake, such a guest is started again. One that ran only for a hook script always stays off.
 pub(crate) fn stays_off_after_sleep(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
+    if facts.ledger.guest(guest).script_run == Some(ScriptRun::Unrequested) {
+        return true;
+    }
+
     facts.ledger.guest(guest).is_only_requested()
         && lease::for_guest(facts, guest).next().is_none()
         && facts.ledger.host(host).drained().is_none()

@@ -114,6 +114,11 @@ impl Ledger {
                 {
                     self.cancel_stop_request(*guest);
                 }
+                if let Some(guest) = guest
+                    && self.guest(*guest).script_run.is_some()
+                {
+                    self.guest_mut(*guest).script_run = None;
+                }
                 self.host_mut(host).apply(at, entry);
             }
             Entry::LeaseEnded { host, .. }
@@ -216,6 +221,9 @@ impl Ledger {
                 self.guest_mut(*guest).end_maintenance(at, *how);
             }
             Entry::GuestRestartedByHook { guest } => self.restarted_by_hook(at, *guest),
+            Entry::GuestStartedByScript { guest, run, .. } => {
+                self.guest_mut(*guest).started_by_script(at, *run);
+            }
             Entry::GuestInUse { guest, .. } => self.guest_used(*guest),
             Entry::GuestGone { guest } => self.forget_guest(*guest),
             Entry::GuestKnown { guest, name, memory_bytes } => {

@@ -82,6 +82,7 @@ impl super::Ledger {
             correction.shift(guest.placed.iter_mut().map(|placed| &mut placed.at));
             correction.shift(guest.brought_up.iter_mut().map(|start| &mut start.at));
             correction.shift(guest.stop_request.iter_mut().map(|stop| &mut stop.since));
+            correction.shift(&mut guest.script_starts);
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
 

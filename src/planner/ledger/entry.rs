@@ -670,6 +670,13 @@ pub enum Entry {
     GuestRestartedByHook {
         guest: Vmid,
     },
+    /// The start of this guest that was just noted came from the hook script of another guest.
+    GuestStartedByScript {
+        guest: Vmid,
+        host: HostName,
+        script_of: Vmid,
+        run: ScriptRun,
+    },
     /// A guest that a person brought up was seen in use for the first time.
     GuestInUse {
         guest: Vmid,
@@ -955,6 +962,16 @@ pub enum Entry {
         /// The keys that have changed.
         changes: Vec<String>,
     },
+}
+
+/// A run that the hook script of another guest began.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ScriptRun {
+    /// The guest was due to come back with its host anyway, and still is.
+    DueBack,
+    /// The guest stays off once `spot` has stopped it for its host.
+    Unrequested,
 }
 
 /// Drops the reason `it runs` of older journals, because the sentence says that anyway.

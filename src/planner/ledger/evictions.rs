@@ -46,6 +46,7 @@ impl Evictions {
         match entry {
             // Somebody else moved or started the guest, perhaps on the host that it had left.
             Entry::GuestMovedAway { guest, to: host, .. }
+            | Entry::GuestStartedByScript { guest, host, .. }
             | Entry::GuestRunning { guest, host: Some(host), by_others: true, .. } => {
                 if let Some(last) = self.0.get_mut(guest)
                     && last.host == *host

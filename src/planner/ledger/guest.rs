@@ -4,7 +4,7 @@
 //! stopped in any other way stays off until it is started manually. So the last start or stop of
 //! every guest is kept, whether `spot` caused it or not.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize};
 use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, Mac, ObservedGuest, Vmid};
 
-use super::entry::StopCause;
+use super::entry::{ScriptRun, StopCause};
 use super::failure::{AttemptKind, Failure};
 use super::harm::Harm;
-use super::learned::LastMigration;
+use super::learned::{LastMigration, keep_sample};
 use super::maintenance::MaintenanceRun;
 use super::not_moved::NotMoved;
 use super::{LATE_STOP_WITHIN, RESTART_WITHIN};
@@ -44,8 +44,8 @@ pub enum GuestState {
     },
     /// Shut down by a person, another program or from inside, or it died: it stays off.
     Off,
-    /// It only ran for a request, and its host has slept since. Like a guest that never ran, it is
-    /// started when it is requested or needed.
+    /// It only ran for a hook script, or for a request and its host has slept since. Like a guest
+    /// that never ran, it is started when it is requested or needed.
     OffAfterRequest,
 }
 
@@ -148,6 +148,12 @@ pub struct GuestRecord {
     /// Set if its last run was one for maintenance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<MaintenanceRun>,
+    /// Set if a hook script began its present run, until it is requested or moves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub script_run: Option<ScriptRun>,
+    /// When hook scripts last started it; the newest last.
+    #[serde(skip_serializing_if = "VecDeque::is_empty")]
+    pub script_starts: VecDeque<Timestamp>,
     /// The command that is to end its last run, or has ended it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_request: Option<StopRequest>,
@@ -317,6 +323,12 @@ impl GuestRecord {
         self.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
     }
 
+    pub(super) fn started_by_script(&mut self, at: Timestamp, run: ScriptRun) {
+        self.script_run = Some(run);
+        self.brought_up = None;
+        keep_sample(&mut self.script_starts, at);
+    }
+
     /// PVE could not start the guest at boot. It is recorded as stopped with its host, so that
     /// `spot` starts it later.
     pub(super) fn start_at_boot_failed(&mut self, at: Timestamp, host: &HostName) {
@@ -357,6 +369,7 @@ impl GuestRecord {
 
         self.not_moved = None;
         self.maintenance = None;
+        self.script_run = None;
         self.last = Some(LastGuestEvent { at, host: host.clone(), what });
         self.failures.remove(&AttemptKind::Guest);
         self.failures.remove(&AttemptKind::Arrival);

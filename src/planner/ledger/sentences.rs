@@ -50,6 +50,7 @@ impl Entry {
             | Entry::GuestMaintenanceBegan { guest, .. }
             | Entry::GuestMaintenanceEnded { guest, .. }
             | Entry::GuestRestartedByHook { guest }
+            | Entry::GuestStartedByScript { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::SendingChanged { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
@@ -227,6 +228,9 @@ impl fmt::Display for Entry {
 
             Entry::GuestRunning { guest, why, host, .. } => {
                 guests::running(*guest, why, host.as_ref())
+            }
+            Entry::GuestStartedByScript { guest, host, script_of, .. } => {
+                guests::started_by_script(*guest, host, *script_of)
             }
             Entry::GuestStartedLate { guest, host, .. } => guests::started_late(*guest, host),
             Entry::GuestStartFailed { guest, host, why } => guests::start_failed(*guest, host, why),

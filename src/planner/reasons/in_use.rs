@@ -21,8 +21,8 @@ use super::activity::{
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
 use super::load::{SPIKES_DELAY_AT_MOST, UseState};
-use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
+use super::{hook_scripts, outage};
 use crate::ledger::{BroughtUp, Entry, NOTICE_BEFORE_SLEEP, Postponement};
 
 /// How long a guest that a person brought up is left running at most.
@@ -56,6 +56,10 @@ pub fn may_be_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 /// The latest time until which the power-off of its host waits for a guest; `None` if it does not
 /// wait for this guest.
 pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option<Timestamp> {
+    if hook_scripts::runs_during_power_off(facts, guest) {
+        return None;
+    }
+
     let settings = use_settings(guest);
     if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
         return Some(sleep.due + at_most);

@@ -52,6 +52,14 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "a-sleep-does-not-wait-for-a-guest-that-a-hook-script-starts",
+        says: &[
+            "the hook script of guest 310 started it",
+            "guest 311 shut down on host3; it stays off",
+        ],
+        never_says: &["started manually"],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

@@ -7,8 +7,8 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use crate::ledger::{
-    GuestState, LastGuestEvent, Lease, Ledger, MaintenanceRun, NotMoved, RunOrigin, StopCause,
-    StopRequest,
+    GuestState, LastGuestEvent, Lease, Ledger, MaintenanceRun, NotMoved, RunOrigin, ScriptRun,
+    StopCause, StopRequest,
 };
 
 impl Ledger {
@@ -22,11 +22,15 @@ impl Ledger {
     ) {
         let record = self.guest_mut(guest);
         record.kind = Some(kind);
+        let ran_only_for_script = record.script_run == Some(ScriptRun::Unrequested);
         record.set_state(stop.at, &stop.host, stop.what);
 
         // These come after `set_state`, which may clear them.
         record.not_moved = not_moved;
-        if stays_off {
+        if stays_off && ran_only_for_script {
+            // It does not return even if the sleep is called off.
+            record.end_requested_run();
+        } else if stays_off {
             record.run_origin = Some(RunOrigin::EndedRequest);
         }
     }

@@ -39,6 +39,7 @@ impl Ledger {
         let record = self.guest_mut(guest);
         record.not_moved = None;
         record.fenced_host = None;
+        record.script_run = None;
         if let Some(last) = &mut record.last {
             last.host = to.clone();
         }

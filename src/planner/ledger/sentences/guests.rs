@@ -16,6 +16,13 @@ pub(super) fn running(guest: Vmid, why: &str, host: Option<&HostName>) -> String
     }
 }
 
+pub(super) fn started_by_script(guest: Vmid, host: &HostName, script_of: Vmid) -> String {
+    format!(
+        "guest {guest} does not keep {host} on, because the hook script of guest {script_of} \
+         started it"
+    )
+}
+
 pub(super) fn started_late(guest: Vmid, host: &HostName) -> String {
     format!("guest {guest} was started on {host}, which had no other reason to be on")
 }
@@ -37,7 +44,8 @@ pub(super) fn stopped(
     let stopped = if how == StopCause::Hibernated { "hibernated" } else { "shut down" };
     if stays_off {
         return format!(
-            "guest {guest} {stopped} on {host}; it stays off, because it only ran for a request"
+            "guest {guest} {stopped} on {host}; it stays off, because it only ran for a request \
+             or a hook script"
         );
     }
 

@@ -38,7 +38,7 @@ use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::schedule::{end_of_min_on, kept_off};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, PlanResult, blocked, outage, wake_card,
+    Blocked, Blocker, DesiredState, Guest, PlanResult, blocked, hook_scripts, outage, wake_card,
 };
 
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
@@ -253,6 +253,7 @@ fn next_step(
     let phase = if ctx.runs_no_guest(host) { DrainPhase::Finished } else { DrainPhase::Pending };
     let mut inhibitors = inhibitors(ctx, host, settings, phase);
     inhibitors.extend(starts_have_ended(ctx, host).err());
+    inhibitors.extend(hook_scripts_have_ended(ctx, host, phase).err());
     inhibitors.extend(backup_jobs_are_read(ctx, host).err());
     if !inhibitors.is_empty() {
         return step_while_inhibited(ctx, host, &inhibitors);
@@ -388,6 +389,18 @@ fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let starts_guest_there =
         |request: &Request| matches!(request, Request::StartGuest { host: on, .. } if on == host);
     let waits = !ctx.ledger.draining(host) && ctx.ledger.requested().any(starts_guest_there);
+    if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
+}
+
+/// A guest that a hook script is about to start would otherwise go down with its host.
+fn hook_scripts_have_ended(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    phase: DrainPhase,
+) -> PlanResult {
+    let waits = phase == DrainPhase::Finished
+        && hook_scripts::may_run_until(ctx, host)
+            .is_some_and(|until| ctx.set_timer(until).is_running());
     if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
 }
 
