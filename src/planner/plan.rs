@@ -394,6 +394,11 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
 
     plan.reports.forecasts = forecast::look_ahead(ctx);
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
+    collected.entries.extend(hosts::undone::abandoned_drains(
+        ctx,
+        &collected.moves,
+        &plan.objections,
+    ));
     plan.transitions.filling = ctx
         .desired
         .keys()

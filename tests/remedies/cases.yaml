@@ -764,6 +764,7 @@ not_played:
   causes remedy/up_server: *steps
   # This takes several rounds.
   blocked sleep_undone: the story the-ha-balancer-moves-it-back carries it out
+  blocked sleep_undone/drains: the story a-down-works-after-three-cancelled-power-offs carries it out
   # This is no line of a policy.
   refusals not_here/unknown: its line belongs in spot.yaml, which a story does not have
   # These are no blocks, and other tests carry them out.

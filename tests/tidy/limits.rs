@@ -12,6 +12,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a host that stays on", "planner/plan/hosts/questions", "UNRELIABLE_CARD_READ_EVERY"),
     ("starts of one guest by", "planner/reasons/hook_scripts", "STARTS_AN_HOUR"),
     ("starts of one guest by", "planner/reasons/hook_scripts", "SCRIPT_RUNS_FOR"),
+    ("power-offs that are cancelled", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
     ("a running backup", "service/problems/symptoms", "WORK_LASTS_AT_MOST"),

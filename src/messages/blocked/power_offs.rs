@@ -44,6 +44,11 @@ pub(super) const ROWS: &[Row] = &[
         "find out what moves or starts guest {guest}, such as the HA manager or a script; to try again at once: [spot down {host}]",
     ),
     (
+        "sleep_undone/drains",
+        "{host} stays on, because its power-off was cancelled {times} times after guests had stopped or moved. The last cause was: {why}",
+        "remove that cause; spot tries again when the next window ends, after a day at the latest. To try now: [spot down {host}]",
+    ),
+    (
         "slow_stop",
         "{host} has been shutting down since {since}",
         "check the console of {host} to see what delays the shutdown",

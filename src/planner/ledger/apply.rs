@@ -162,6 +162,7 @@ impl Ledger {
             | Entry::HookStarted { host, .. }
             | Entry::HookEnded { host, .. }
             | Entry::HooksDue { host, .. }
+            | Entry::DrainAbandoned { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
             Entry::RequestMoved { guest, by, from, to, booked_from } => {
                 self.move_request(*guest, by, *booked_from, [from, to]);

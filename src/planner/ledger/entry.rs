@@ -837,6 +837,11 @@ pub enum Entry {
         #[serde(flatten)]
         declined: DeclinedPowerOff,
     },
+    /// `spot` brings guests back that had left for a power-off, although nobody asked for them.
+    DrainAbandoned {
+        host: HostName,
+        why: String,
+    },
     /// Only in journals from before there was `PowerOffDeclined`.
     RestInVain {
         host: HostName,

@@ -35,6 +35,12 @@ impl Evictions {
         self.0.get(&guest).filter(|eviction| eviction.is_back && eviction.host == *host)
     }
 
+    /// When a drain last took `guest` from `host`, unless somebody else has brought it back.
+    pub fn left_at(&self, guest: Vmid, host: &HostName) -> Option<Timestamp> {
+        let eviction = self.0.get(&guest)?;
+        (!eviction.is_back && eviction.host == *host).then_some(eviction.at)
+    }
+
     pub(super) fn evicted(&mut self, at: Timestamp, guest: Vmid, host: &HostName) {
         let earlier = self.undone(guest, host).filter(|last| at < last.at + SAME_SLEEP_WITHIN);
         let times_undone = earlier.map_or(0, |last| last.times_undone);
@@ -58,8 +64,10 @@ impl Evictions {
                     last.times_undone += 1;
                 }
             }
-            // The count limits the retries of one drain. It ends with the sleep or a new request.
-            Entry::HostLeft { host, .. } | Entry::DrainRequested { host, .. } => {
+            // The count limits the retries of one drain. It ends with the sleep or a new command.
+            Entry::HostLeft { host, .. }
+            | Entry::DrainRequested { host, .. }
+            | Entry::DrainReleased { host, .. } => {
                 self.0.retain(|_, eviction| eviction.host != *host);
             }
             Entry::GuestGone { guest } => {

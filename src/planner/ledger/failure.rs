@@ -24,6 +24,8 @@ pub enum AttemptKind {
     Drain,
     /// Like `Drain`, but guests were already stopped for it, so each try is an outage for them.
     DrainWithStops,
+    /// To drain it for a power-off: its guests had to be brought back.
+    AbandonedDrain,
     /// To migrate a VM live to this host: the last VM did not survive that.
     Arrival,
     /// Any request for this guest.
@@ -54,6 +56,7 @@ impl AttemptKind {
             }
             AttemptKind::Drain => Backoff { first: 5 * MINUTE, factor: 2, longest: 30 * MINUTE },
             AttemptKind::DrainWithStops => Backoff { first: HOUR, factor: 2, longest: 4 * HOUR },
+            AttemptKind::AbandonedDrain => Backoff { first: DAY, factor: 1, longest: DAY },
             AttemptKind::Arrival => Backoff { first: HOUR, factor: 24, longest: 28 * DAY },
             AttemptKind::Guest => Backoff { first: MINUTE, factor: 4, longest: HOUR },
             AttemptKind::Stop => Backoff { first: DAY, factor: 1, longest: DAY },

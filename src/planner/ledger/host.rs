@@ -528,6 +528,9 @@ impl HostRecord {
             Entry::PowerOffFailed { sentence, .. } => {
                 self.failed(at, AttemptKind::PowerOff, Some(sentence.clone()));
             }
+            Entry::DrainAbandoned { why, .. } => {
+                self.failed(at, AttemptKind::AbandonedDrain, Some(why.clone()));
+            }
             Entry::PowerOffDeclined { declined, .. } => self.declined = Some(declined.clone()),
             other => debug_assert!(false, "{other:?} is not about one host alone"),
         }
@@ -553,6 +556,10 @@ impl HostRecord {
         if cause == LeaveCause::BySpot {
             keep_sample(&mut self.power_offs, at);
             self.was_asked_for = !self.leases.is_empty();
+        }
+        // A host that has vanished may only be out of reach.
+        if cause != LeaveCause::Vanished {
+            self.failures.remove(&AttemptKind::AbandonedDrain);
         }
 
         self.set_membership(at, false);

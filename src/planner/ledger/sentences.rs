@@ -157,6 +157,7 @@ impl fmt::Display for Entry {
             Entry::PowerWasOut { from, until } => power::outage(*from, *until),
             Entry::PowerOffFailed { host, sentence } => power::off_failed(host, sentence),
             Entry::PowerOffDeclined { host, declined } => power::off_declined(host, declined),
+            Entry::DrainAbandoned { host, why } => power::drain_abandoned(host, why),
             Entry::RestInVain { host, why } => power::off_abandoned(host, why),
             Entry::HookStarted { host, hook, point, .. } => power::hook_started(host, hook, *point),
             Entry::HookEnded { host, hook, failure } => {

@@ -8,7 +8,7 @@ pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
 mod silent;
-mod undone;
+pub(super) mod undone;
 mod unresponsive;
 pub(super) mod wake;
 pub(super) mod warnings;

@@ -97,7 +97,7 @@ impl<'a> Guest<'a> {
     }
 
     /// The window of its own that is open `at` that time.
-    pub(super) fn own_window_open_at(self, at: Timestamp) -> Option<Opening> {
+    pub(crate) fn own_window_open_at(self, at: Timestamp) -> Option<Opening> {
         let (open, _) = self.rule_with_schedule()?.window_at(at);
         open
     }

@@ -60,6 +60,11 @@ const CASES: &[Case] = &[
         never_says: &["started manually"],
     },
     Case {
+        story: "a-down-works-after-three-cancelled-power-offs",
+        says: &["cancelled 3 times", "The last cause was: guest 311"],
+        never_says: &[],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

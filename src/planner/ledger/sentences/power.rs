@@ -102,6 +102,10 @@ pub(super) fn off_abandoned(host: &HostName, why: &str) -> String {
     format!("{host} stays on, and guests that were stopped for its power-off start again: {why}")
 }
 
+pub(super) fn drain_abandoned(host: &HostName, why: &str) -> String {
+    format!("the guests of {host} return, because its power-off was cancelled: {why}")
+}
+
 pub(super) fn hook_started(host: &HostName, hook: &str, point: HookPoint) -> String {
     format!("hook {hook} of {host} begins ({point})")
 }

@@ -10,7 +10,7 @@ use spot_model::{HostName, Vmid};
 
 use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
-use super::undone::may_evict_again;
+use super::undone::may_drain_again;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
@@ -156,7 +156,7 @@ fn judge_sleep(
     blockers.extend(may_go_off(ctx, host, settings, &afterwards).err());
     blockers.extend(backup_soon_at(ctx, host, end));
     blockers.extend(may_try_again(ctx, host).err());
-    blockers.extend(may_evict_again(ctx, host).err());
+    blockers.extend(may_drain_again(ctx, host).err());
     blockers.extend(below_hourly_limit(ctx, host).err());
     blockers.extend(wake_card_is_read(ctx, host).err());
 

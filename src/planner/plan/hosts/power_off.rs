@@ -23,7 +23,7 @@ use spot_policy::HostSettings;
 use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
-use super::undone::may_evict_again;
+use super::undone::{may_drain_again, may_evict_again};
 use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
@@ -227,7 +227,7 @@ fn next_step(
     if let Some(run) = &ctx.ledger.host(host).hooks.running {
         return step_during_hook(host, run);
     }
-    if let Err(blocker) = may_evict_again(ctx, host) {
+    if let Err(blocker) = may_drain_again(ctx, host) {
         return (StageOutput::objections([&blocker]), PowerOffStep::Stays);
     }
 
