@@ -456,6 +456,8 @@ pub struct Observation {
     pub config_version: Option<u64>,
     /// The ID of the API token, if the cluster cannot be read and PVE has refused that token.
     pub refused_token: Option<String>,
+    /// Since when the API of each host has responded without showing that host to be ready.
+    pub unready_since: BTreeMap<HostName, Timestamp>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
     pub hosts: BTreeMap<HostName, ObservedHost>,
     /// What each host offers to guests.
@@ -499,6 +501,7 @@ impl Observation {
             quorate: None,
             config_version: None,
             refused_token: None,
+            unready_since: BTreeMap::new(),
             hosts: BTreeMap::new(),
             equipment: BTreeMap::new(),
             machines: BTreeMap::new(),

@@ -36,6 +36,7 @@ pub mod outage;
 pub mod pause;
 pub mod pci_mappings;
 pub mod pve_settings;
+pub mod readiness;
 mod reason;
 pub mod requests;
 pub mod schedule;

@@ -51,6 +51,20 @@ pub enum ReadError {
 }
 
 impl ReadError {
+    /// This error with the request that caused it, for a caller that makes several.
+    pub(crate) fn with_request(self, path: &str) -> String {
+        match self {
+            ReadError::Refused { status, sentence } => {
+                format!("GET {path} failed with status {status} ({sentence})")
+            }
+            ReadError::Unreached(why) | ReadError::Lost(why) => {
+                format!("GET {path} failed ({why})")
+            }
+            // The first concerns every request, and the second names its path already.
+            ReadError::Untrusted(why) | ReadError::Unreadable(why) => why,
+        }
+    }
+
     /// Whether the same read may work a few seconds later: the connection failed, or the host could
     /// not reach its own daemon (595 to 599) or the cluster's files (500).
     pub fn is_transient(&self) -> bool {

@@ -160,6 +160,8 @@ struct ResultCache {
     /// Pending questions that failed once and are being retried. No turn waits for them: the last
     /// answer remains valid until the retry ends.
     failed_once: BTreeSet<Question>,
+    /// See [`Observation::unready_since`].
+    unready_since: BTreeMap<HostName, jiff::Timestamp>,
     /// Questions answered since the last observation. They are not asked again until a caller has
     /// seen the answer.
     unshown: BTreeSet<Question>,
@@ -583,6 +585,7 @@ impl PveBackend {
         let mut seen = self.cached_observation(began);
         self.context.cache.borrow_mut().bulk_actions.remember(&seen);
         self.context.cache.borrow().bulk_actions.attribute(&mut seen);
+        seen.unready_since.clone_from(&self.context.cache.borrow().unready_since);
 
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();

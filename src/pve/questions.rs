@@ -286,9 +286,16 @@ impl<'a> ApiJob<'a> {
     /// The host's `/cluster/status`. Its members are current, but its quorum may not be.
     async fn cached_membership(&mut self, host: &HostName) -> Result<Membership, String> {
         self.require_address(host)?;
-        let endpoints = self.context.endpoints();
         let status = self.at(host, self.context.client.cluster_status(host)).await?;
+        self.membership_in(host, status)
+    }
 
+    fn membership_in(
+        &self,
+        host: &HostName,
+        status: wire::ClusterStatus,
+    ) -> Result<Membership, String> {
+        let endpoints = self.context.endpoints();
         let local = status.nodes.iter().find(|node| node.local);
         // Make sure that this host has answered and not another one, whose vote would count twice.
         match local {
@@ -340,8 +347,33 @@ impl<'a> ApiJob<'a> {
         Ok(Answer::Up(!silent))
     }
 
+    /// Reads whether `host` is ready, and notes since when it responds without being so.
     async fn readiness(&mut self, host: &HostName) -> Result<Answer, String> {
-        let cached = self.cached_membership(host).await?;
+        self.require_address(host)?;
+        let asked = self.now().civil;
+        let status = self.at(host, self.context.client.cluster_status(host)).await;
+        let is_silent = matches!(status, Err(ReadError::Unreached(_) | ReadError::Lost(_)));
+        let readiness = match status {
+            Ok(status) => self.read_readiness(host, status).await,
+            Err(error) if is_silent => Err(error.into()),
+            Err(error) => Err(error.with_request("/cluster/status")),
+        };
+
+        let mut cache = self.context.cache.borrow_mut();
+        if is_silent || readiness.as_ref().is_ok_and(Readiness::ready) {
+            cache.unready_since.remove(host);
+        } else {
+            cache.unready_since.entry(host.clone()).or_insert(asked);
+        }
+        readiness.map(Answer::Readiness)
+    }
+
+    async fn read_readiness(
+        &mut self,
+        host: &HostName,
+        status: wire::ClusterStatus,
+    ) -> Result<Readiness, String> {
+        let cached = self.membership_in(host, status)?;
         // A damaged status file of the HA manager must not keep the host's guests from starting.
         // PVE itself refuses a start without quorum.
         let quorate = self.live_quorum(host).await.unwrap_or(cached.quorate == Ok(true));
@@ -349,9 +381,14 @@ impl<'a> ApiJob<'a> {
         let client = &self.context.client;
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
-        let wire::NodeStatus { uptime_seconds: uptime, processor, memory } =
-            self.at(host, client.node_status(host, node)).await?;
-        let storages_missing = self.at(host, client.storages_missing(host, node)).await?;
+        let wire::NodeStatus { uptime_seconds: uptime, processor, memory } = self
+            .at(host, client.node_status(host, node))
+            .await
+            .map_err(|error| error.with_request(&format!("/nodes/{node}/status")))?;
+        let storages_missing = self
+            .at(host, client.storages_missing(host, node))
+            .await
+            .map_err(|error| error.with_request(&format!("/nodes/{node}/storage")))?;
 
         let filter = [("typefilter", "startall"), ("limit", "20")];
         let started: Vec<ObservedTask> = self
@@ -371,7 +408,7 @@ impl<'a> ApiJob<'a> {
             startall_done = self::startall_done(&started, uptime, host_time);
         }
 
-        Ok(Answer::Readiness(Readiness {
+        Ok(Readiness {
             api: true,
             quorate,
             uptime_seconds: uptime,
@@ -379,7 +416,7 @@ impl<'a> ApiJob<'a> {
             startall_done,
             processor,
             memory,
-        }))
+        })
     }
 
     /// Asks for a cluster-wide fact at the host most likely to answer, then at the next, because

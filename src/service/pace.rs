@@ -7,10 +7,11 @@ use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::operation::{InFlight, Operation};
 use spot_model::request::{Move, Request};
-use spot_model::{Observation, ObservationPart, Question};
+use spot_model::{HostName, Observation, ObservationPart, Question};
 use spot_planner::detect;
 use spot_planner::ledger::{AttemptKind, HostRecord, Ledger};
 use spot_planner::plan::Plan;
+use spot_planner::reasons::readiness;
 use spot_policy::Inhibitor;
 
 use super::Service;
@@ -108,7 +109,7 @@ impl<S: Backend> Service<S> {
     pub(super) fn pace(&self, plan: &Plan, seen: &Observation, gate_waits: bool) -> Duration {
         let ledger = self.store.ledger();
         let is_busy = gate_waits
-            || is_waking_a_host(plan, ledger)
+            || is_waking_a_host(plan, seen, ledger)
             || ledger.in_flight().any(|(_, _, in_flight)| !backend_reports_end(in_flight, seen))
             || self.awaits_answers(seen)
             || PowerOffWatch::recently_refused(ledger, seen.at.civil)
@@ -153,16 +154,23 @@ fn open_operations(ledger: &Ledger) -> impl Iterator<Item = &Operation> {
     ledger.operations.values().filter(|operation| operation.open())
 }
 
-/// Whether a host is being woken, or already answers and is not ready yet.
-fn is_waking_a_host(plan: &Plan, ledger: &Ledger) -> bool {
+/// Whether a host is being woken, or already answers and is not ready yet. One that is unlikely to
+/// be ready soon does not count.
+fn is_waking_a_host(plan: &Plan, seen: &Observation, ledger: &Ledger) -> bool {
+    let is_stuck = |host: &HostName| {
+        seems_dead(ledger.host(host)) || readiness::keeps_failing(seen, ledger, host)
+    };
     let has_open_wake = open_operations(ledger).any(|operation| {
         let purpose = &operation.purpose;
-        matches!(purpose, Move::Wake(_)) && !seems_dead(ledger.host(purpose.host()))
+        matches!(purpose, Move::Wake(_)) && !is_stuck(purpose.host())
     });
     has_open_wake
         || plan.states.iter().any(|(host, state)| {
             let record = ledger.host(host);
-            state.in_transition() && record.answering.is_some() && record.ready.is_none()
+            state.in_transition()
+                && record.answering.is_some()
+                && record.ready.is_none()
+                && !is_stuck(host)
         })
 }
 

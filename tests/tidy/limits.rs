@@ -20,6 +20,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),
     ("a guest that another", "planner/plan/constraints/needs", "READY_TIMEOUT"),
     ("`needs` or `serves`", "policy/needs", "MOST_ITEMS"),
+    ("a starting host", "planner/reasons/readiness", "SETTLES_WITHIN"),
     ("the storages of a host", "planner/detect/hosts", "STORAGE_TIMEOUT"),
     ("a power-off that waits", "service/power_off_watch", "PATIENCE"),
     ("the watchdog", "planner/plan/constraints/inhibit/ha", "WATCHDOG_IDLE_DELAY"),

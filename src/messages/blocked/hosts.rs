@@ -70,6 +70,7 @@ pub(super) const ROWS: &[Row] = &[
         "check the console of {host}; if it has powered off, [spot up {host}]",
     ),
     ("busy", "{host} stays on for now: {with}", "spot continues when that is over"),
+    ("busy/starting", "{host} is on, and not ready yet: {why}", "spot keeps checking"),
     ("busy/shut", "{host} is being shut down or rebooted manually", ""),
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),
     (

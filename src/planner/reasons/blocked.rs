@@ -122,6 +122,8 @@ impl Blocked {
     pub const POWER_CUT: &str = "power_cut";
     /// A value of `part`: the guest only waits in line behind others in an ordinary start.
     pub const IN_TURN: &str = "in_turn";
+    /// A value of `part`: the host is slow to become ready.
+    pub const STARTING: &str = "starting";
     /// A value of `part`: the unknown task began before the service started.
     pub const BEFORE_START: &str = "before_start";
 

@@ -65,6 +65,11 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "a-failing-request-of-a-starting-host-is-shown",
+        says: &["not ready yet: GET /nodes/host3/storage failed with status 500", "host3 is ready"],
+        never_says: &[],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

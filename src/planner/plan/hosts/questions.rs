@@ -17,7 +17,8 @@ use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
 use crate::reasons::{
-    Blocked, GuestScope, blocked, cheapest, knock, pci_mappings, state_storage, wake_card,
+    Blocked, GuestScope, blocked, cheapest, knock, pci_mappings, readiness, state_storage,
+    wake_card,
 };
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
@@ -35,6 +36,8 @@ const SUSPECT_DEVICE_READ_AFTER: Duration = Duration::from_secs(15);
 const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
 /// How often a host is asked about its progress if it was not ready in time.
 const STUCK_HOST_ASKED_EVERY: Duration = Duration::from_secs(300);
+/// How soon a starting host is asked again while one of its requests keeps failing.
+const FAILING_HOST_ASKED_AFTER: Duration = Duration::from_secs(10);
 /// A host that is being woken is first asked after this time whether it is up outside the cluster.
 const FIRST_PROBE_DELAY: Duration = Duration::from_secs(60);
 /// How often a host that is not a member is asked whether it is up, after the first time.
@@ -274,12 +277,18 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
 }
 
 /// Whether a host that is up is asked again about its progress: always while it is coming up, once
-/// more when it has answered, and occasionally once it is overdue.
+/// more when it has answered, less often while it fails, and occasionally once it is overdue.
 fn is_readiness_due(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: Option<&HostSettings>,
 ) -> bool {
+    let age = ctx.seen.age(&Question::Readiness(host.clone()));
+    if readiness::keeps_failing(ctx.seen, ctx.ledger, host) && age < Some(FAILING_HOST_ASKED_AFTER)
+    {
+        return false;
+    }
+
     let record = ctx.ledger.host(host);
     if let (Some(answering), None) = (record.answering, record.ready) {
         return ctx.set_timer(answering + READY_TWICE_APART).has_expired();
@@ -289,7 +298,6 @@ fn is_readiness_due(
         return true;
     }
     // No host gets ready in a cluster without quorum.
-    let age = ctx.seen.age(&Question::Readiness(host.clone()));
     ctx.seen.quorate != Some(false) && age.is_none_or(|age| age >= STUCK_HOST_ASKED_EVERY)
 }
 

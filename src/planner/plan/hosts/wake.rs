@@ -7,10 +7,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{ReasonCode, about, list, phrase};
+use spot_messages::{ReasonCode, about, list};
+use spot_model::HostName;
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, HostName, Question};
 use spot_policy::HostSettings;
 
 use super::questions::is_overdue;
@@ -24,7 +24,7 @@ use crate::plan::state::{HostState, is_outside};
 use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
-    sender, wake_blocks,
+    readiness, sender, wake_blocks,
 };
 
 /// The pause after a wake that sent nothing, if only another attempt can show that sending works.
@@ -169,7 +169,7 @@ fn await_ready(
         };
     }
 
-    let why = why_not_ready(ctx, host);
+    let why = readiness::why_not_ready(ctx.seen, host);
     let mut output = StageOutput::blocked(if ctx.seen.standalone.is_some() {
         blocked!("not_ready/standalone", host, why)
     } else {
@@ -180,23 +180,6 @@ fn await_ready(
         output.add(StageOutput::ending(wake.id, OperationStage::Dropped, because));
     }
     output
-}
-
-fn why_not_ready(ctx: &PlanContext<'_>, host: &HostName) -> String {
-    if ctx.seen.quorate == Some(false) {
-        return phrase!(CAUSES, "no_quorum");
-    }
-    let Some(stamped) = ctx.seen.answers.get(&Question::Readiness(host.clone())) else {
-        return "it has not answered yet".to_owned();
-    };
-    match &stamped.answer {
-        Err(gap) => gap.why.clone(),
-        Ok(Answer::Readiness(ready)) if !ready.quorate => "it has no quorum itself".to_owned(),
-        Ok(Answer::Readiness(ready)) if !ready.storages_missing.is_empty() => {
-            format!("storages are missing there: {}", ready.storages_missing.join(", "))
-        }
-        Ok(_) => "it answers; spot checks it once more".to_owned(),
-    }
 }
 
 fn first_reason(desired: &DesiredState) -> String {

@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, RunState, Signal};
 
+use super::questions::is_overdue;
 use super::wake::left_to_owner;
 use super::{ahead, unresponsive};
 use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
@@ -19,7 +20,7 @@ use crate::reasons::pause::window_after;
 use crate::reasons::votes::votes_of;
 use crate::reasons::{
     ActivePause, Blocked, Guest, GuestScope, Reason, ReasonSource, Wish, blocked, cheapest,
-    pause_against, signal, timed,
+    pause_against, readiness, signal, timed,
 };
 
 /// A request that takes longer is reported.
@@ -88,6 +89,7 @@ fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("drained_long", host, length));
     }
 
+    blocked.extend(slow_start(ctx, host));
     blocked.extend(unresponsive::dead_api(ctx, host));
     blocked.extend(unread_signals(ctx, host));
     blocked.extend(cheapest::unpriced(ctx, host));
@@ -109,6 +111,13 @@ fn is_unknown_to_cluster(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 fn is_off_or_lost(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     matches!(ctx.state(host), HostState::Off | HostState::Lost)
+}
+
+/// What a starting host waits for, until its wake reports that as `not_ready`.
+fn slow_start(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let delay = readiness::delay(ctx.seen, ctx.ledger, host)?;
+    let is_reported = ctx.wanted(host) && is_overdue(ctx, host, ctx.policy.host(host)?);
+    (!is_reported).then_some(delay)
 }
 
 /// A host that is frozen in a state that contradicts its reasons.

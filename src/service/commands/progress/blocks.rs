@@ -232,7 +232,12 @@ fn concerns(block: &Blocked, command: &CommandView) -> bool {
             | BlockCode::BackupFailed
             | BlockCode::GuestOff
     );
+    // The step of the command names this delay, which has the whole `boot_within` to pass.
+    let is_slow_start = block.part.as_deref() == Some(Blocked::STARTING);
     let is_of_other_guest =
         command.guest.is_some() && block.guest.is_some() && block.guest != command.guest;
-    block.host.as_ref() == Some(&command.host) && !is_never_awaited && !is_of_other_guest
+    block.host.as_ref() == Some(&command.host)
+        && !is_never_awaited
+        && !is_slow_start
+        && !is_of_other_guest
 }

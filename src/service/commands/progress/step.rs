@@ -8,7 +8,7 @@ use spot_model::HostName;
 use spot_model::operation::InFlight;
 use spot_model::request::Request;
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
-use spot_planner::reasons::sender;
+use spot_planner::reasons::{readiness, sender};
 use spot_planner::status::{CommandView, CommandWant};
 
 use super::TurnSnapshot;
@@ -28,7 +28,10 @@ impl TurnSnapshot<'_> {
             return format!("hook {} of {host} runs", run.hook);
         }
 
-        let not_ready = format!("{host} is on, and not ready yet");
+        let not_ready = match readiness::delay(self.seen, self.ledger, host) {
+            Some(delay) => delay.sentence,
+            None => format!("{host} is on, and not ready yet"),
+        };
         let step = match self.plan.state(host) {
             HostState::On | HostState::Waking(WakeStage::Settling)
                 if command.want == CommandWant::Up =>
