@@ -379,8 +379,8 @@ pub(crate) fn block_alert(block: &BlockView, status: &Status) -> Option<Alert> {
     }
 
     // A host that wastes power is reported sooner than after a day, because a daily window ends
-    // its block before that.
-    if concerns_unneeded_host(block, status, &StateCode::On) {
+    // its block before that. A machine that a person has switched on is probably in use.
+    if block.code != BlockCode::Unwatched && concerns_unneeded_host(block, status, &StateCode::On) {
         alert.after = alert.after.min(WASTES_POWER_FOR);
     }
 

@@ -33,7 +33,7 @@ impl DueSleep {
         let block = match &sleep.verdict {
             SleepVerdict::Free => None,
             SleepVerdict::Inhibited(block) => Some(block.code.clone()),
-            SleepVerdict::Unread | SleepVerdict::NeededAgain => return None,
+            SleepVerdict::Unread | SleepVerdict::NeededAgain | SleepVerdict::LeftOn => return None,
         };
 
         let awaited_guests = sleep.awaited_guests.clone();

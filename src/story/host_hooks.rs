@@ -1,5 +1,5 @@
 //! The hooks of a story. They run no program: each takes its time, may change the simulated
-//! cluster, and fails when the story says so.
+//! cluster, and fails when the story says so. The story also gives the results of its checks.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,6 +22,8 @@ pub(super) struct PlayedHooks {
     pub hooks: BTreeMap<String, PlayedHook>,
     /// The hooks that fail from now on, with their output.
     pub failing: BTreeMap<String, String>,
+    /// Whether each check for `busy_while` reports its host as in use.
+    pub checks: BTreeMap<String, bool>,
     /// Every start, in order.
     pub begun: Vec<(Duration, String)>,
     /// When each run ends, and how.

@@ -16,6 +16,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
     ("a running backup", "service/problems/symptoms", "WORK_LASTS_AT_MOST"),
+    ("a `busy_while` check, or", "service/problems/symptoms", "POSSIBLE_USE_LASTS"),
     ("a test wake", "planner/reasons/ways", "TEST_WAKE_TIMEOUT"),
     ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),
     ("a guest that another", "planner/plan/constraints/needs", "READY_TIMEOUT"),

@@ -29,6 +29,11 @@ pub(super) const ROWS: &[Row] = &[
         "`spot why {host}` shows what keeps it on",
     ),
     (
+        "stays_on/possible_use",
+        "{host} stayed on for more than 24 hours in which no schedule or request needed it{cause}",
+        "`spot why {host}` shows what keeps it on",
+    ),
+    (
         "stays_on_daily",
         "{host} stayed on for more than an hour too long on three days in a row{cause}",
         "`spot history --week` shows what kept it on",

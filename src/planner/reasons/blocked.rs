@@ -124,6 +124,8 @@ impl Blocked {
     pub const IN_TURN: &str = "in_turn";
     /// A value of `part`: the host is slow to become ready.
     pub const STARTING: &str = "starting";
+    /// A value of `part`: the host stays on because somebody may be using it.
+    pub const POSSIBLE_USE: &str = "possible_use";
     /// A value of `part`: the unknown task began before the service started.
     pub const BEFORE_START: &str = "before_start";
 

@@ -317,7 +317,10 @@ fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
     if !host.switchable() || !host.proven {
         return false;
     }
-    if matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain) {
+    if matches!(
+        sleep_verdict(host, status),
+        SleepVerdict::Unread | SleepVerdict::NeededAgain | SleepVerdict::LeftOn
+    ) {
         return false;
     }
     // Nothing is powered off while the clock is in doubt.

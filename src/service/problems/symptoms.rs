@@ -26,6 +26,9 @@ const WORK_LASTS_AT_MOST: Duration = Duration::from_hours(24);
 /// A host that idle guests keep on is reported when it has not slept for this long.
 const SLEEPLESS_FOR: Duration = Duration::from_hours(72);
 
+/// A host that somebody may be using is reported when that alone has kept it on for this long.
+const POSSIBLE_USE_LASTS: Duration = Duration::from_hours(24);
+
 /// What a turn of an armed service has led to.
 pub(super) struct Outcomes<'a> {
     pub status: &'a Status,
@@ -41,6 +44,7 @@ impl Outcomes<'_> {
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
             found.extend(self.stays_on(host, counts));
+            found.extend(self.kept_on_by_possible_use(host));
             found.extend(self.stuck_backup(host));
             found.extend(self.kept_on_by_idle_guest(host, counts));
         }
@@ -118,6 +122,27 @@ impl Outcomes<'_> {
         symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
     }
 
+    /// A host that only a `busy_while` check keeps on, or a machine that a person has left on.
+    /// These hours add up separately from those in which a host is plainly on in vain.
+    fn kept_on_by_possible_use(&self, view: &HostView) -> Option<Alert> {
+        let (uses, other_waits): (Vec<_>, Vec<_>) =
+            view.holds.iter().filter(|block| self.is_intended_wait(view, block)).partition(
+                |block| block.code == BlockCode::BusyWhile || is_left_to_user(view, block),
+            );
+        let block = *uses.first()?;
+        if !view.should_be_off()
+            || !other_waits.is_empty()
+            || is_kept_on_by_policy(view, self.status)
+        {
+            return None;
+        }
+
+        let symptom =
+            blocked!("stays_on/possible_use", host = view.name, cause = quoted(Some(block)));
+        let alert = self.alert(symptom.part(&Blocked::POSSIBLE_USE), Some(block))?;
+        Some(Alert { after: POSSIBLE_USE_LASTS, ..alert })
+    }
+
     /// A backup that seems to hang. With `for_backups` it is a reason to be on, for its own host or
     /// for the server of its storage, so neither would ever be reported for staying on.
     fn stuck_backup(&self, view: &HostView) -> Option<Alert> {
@@ -163,15 +188,16 @@ impl Outcomes<'_> {
     /// Whether the policy keeps a host on, or has it wait for something before its power-off.
     fn is_on_by_choice(&self, host: &HostView) -> bool {
         is_kept_on_by_policy(host, self.status)
-            || host.holds.iter().any(|block| self.is_intended_wait(block))
+            || host.holds.iter().any(|block| self.is_intended_wait(host, block))
     }
 
     /// Whether the owner wants a power-off to wait for `block`.
-    fn is_intended_wait(&self, block: &BlockView) -> bool {
+    fn is_intended_wait(&self, host: &HostView, block: &BlockView) -> bool {
         if block.part.as_deref() == Some(Blocked::UNREAD) || is_console(block) {
             return false;
         }
         block.code.has(Flag::IntendedWait)
+            || is_left_to_user(host, block)
             || (block.code.has(Flag::AwaitsTask) && self.hanging_tasks().next().is_none())
     }
 
@@ -192,6 +218,11 @@ impl Outcomes<'_> {
         let alert = block_alert(&(&symptom).into(), self.status)?;
         Some(Alert { cause: cause.map(Into::into), ..alert })
     }
+}
+
+/// Whether `block` leaves a machine on that a person has switched on.
+fn is_left_to_user(host: &HostView, block: &BlockView) -> bool {
+    host.may_be_in_use_unnoticed && matches!(block.code, BlockCode::Unwatched | BlockCode::NoOff)
 }
 
 /// Unlike other tasks, a console does not end by itself, and may have been forgotten.

@@ -124,6 +124,7 @@ impl StoryDraft {
             "signal" => self.signal(reader, located, after, lasts, calendar)?,
             "hook_fails" => self.hook_fails(reader, located, after)?,
             "hook_works" => self.hook_works(reader, located, after)?,
+            "check" => self.check_event(reader, located, after)?,
             "service_down" => {
                 let lasting = reader.positive_duration(located)?;
                 self.events.push((after, ScenarioEvent::Down { lasting }));

@@ -66,6 +66,25 @@ impl StoryDraft {
         Some(())
     }
 
+    /// `check: { logins: busy }`
+    ///
+    /// Returns `None` after reporting an error to `reader`.
+    pub(super) fn check_event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        located: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        for (name, result) in reader.open_fields(located)?.all() {
+            let is_busy = reader.one_of(&result, &[("busy", true), ("idle", false)])?;
+            let name = name.to_owned();
+            self.change_hooks(after, move |played| {
+                played.checks.insert(name.clone(), is_busy);
+            });
+        }
+        Some(())
+    }
+
     pub(super) fn expected_hooks(
         &self,
         reader: &mut Reader<'_>,

@@ -11,7 +11,9 @@ use spot_backend::{Backend, Call, Reply, Transport, TransportError};
 use spot_io::machines::WithMachines;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
-use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
+use spot_model::{
+    Answer, HostName, Moment, Observation, Question, SendErrors, StampedAnswer, WolTargets,
+};
 use spot_pve::PveBackend;
 use spot_sim::{LeapClock, MemoryLink, MemoryTransport, SharedWorld};
 
@@ -29,6 +31,7 @@ impl Simulation {
             observer: hooks.clone(),
             world: self.world.clone(),
             host_hooks: self.host_hooks.clone(),
+            check_results: BTreeMap::new(),
             boot_monotonic: self.booted.get(),
         }
     }
@@ -40,6 +43,8 @@ pub(super) struct ObservedBackend<K> {
     observer: Rc<K>,
     world: SharedWorld,
     host_hooks: Rc<RefCell<PlayedHooks>>,
+    /// The last result of each check, which stays in the observation until it is run again.
+    check_results: BTreeMap<Question, StampedAnswer>,
     /// The monotonic time at which the machine of `spot` booted, if it has lost power.
     boot_monotonic: Option<Duration>,
 }
@@ -70,6 +75,15 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
         let mut hook_results = Vec::new();
         let mut pve_questions = Vec::new();
         for question in questions {
+            if let Question::Check { check, .. } = question
+                && let Some(is_busy) = self.host_hooks.borrow().checks.get(check)
+            {
+                let answer = Ok(Answer::Check(*is_busy));
+                let result = StampedAnswer { asked: self.inner.now(), answer };
+                self.check_results.insert(question.clone(), result);
+                continue;
+            }
+
             let Question::Hook(run) = question else {
                 pve_questions.push(question.clone());
                 continue;
@@ -83,7 +97,7 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
         }
 
         let mut seen = self.inner.observe(&pve_questions).await;
-        for (question, result) in hook_results {
+        for (question, result) in hook_results.into_iter().chain(self.check_results.clone()) {
             seen.answers.insert(question, result);
         }
         seen

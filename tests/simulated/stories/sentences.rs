@@ -70,6 +70,16 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "a-forgotten-login-is-reported-after-a-day",
+        says: &["needed it; host2 is in use, according to check logins"],
+        never_says: &[],
+    },
+    Case {
+        story: "a-workstation-in-use-is-no-warning",
+        says: &["studio stays on"],
+        never_says: &["(remark)", "powered off at"],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

@@ -12,7 +12,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::backup_resume::jobs_of;
 use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
-use crate::reasons::{DesiredState, PlanResult, Urgency, blocked, outage};
+use crate::reasons::{Blocked, DesiredState, PlanResult, Urgency, blocked, outage};
 
 /// How often the configuration of a guest is read that may need a storage whose server sleeps.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
@@ -36,6 +36,16 @@ pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState
     } else {
         Ok(())
     }
+}
+
+/// Why a machine that is on will stay on when its present reasons have ended.
+pub fn why_left_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    if !ctx.seen.is_machine(host) || ctx.ledger.host(host).is_boot_undecided() {
+        return None;
+    }
+
+    let afterwards = DesiredState { reasons: Vec::new(), ..ctx.desired_state(host)?.clone() };
+    may_go_off(ctx, host, &afterwards).err()?.blocked().cloned()
 }
 
 /// A host is woken after the machines that serve its storages, because PVE starts its guests as it

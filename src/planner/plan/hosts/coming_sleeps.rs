@@ -14,6 +14,7 @@ use super::undone::may_drain_again;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
+use crate::plan::constraints::machines;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::pool::outlook::awaited_guests;
@@ -88,6 +89,8 @@ pub enum SleepVerdict {
     Free,
     /// Its next window, booking or upkeep comes too soon for a sleep.
     NeededAgain,
+    /// It is a machine that `spot` does not power off by itself.
+    LeftOn,
     Inhibited(Blocked),
 }
 
@@ -108,6 +111,8 @@ pub(in crate::plan) fn report(
         let needed_again = scheduled_by_end.entry(end).or_insert_with(|| scheduled_at(ctx, end));
         let sleep = if needed_again.contains(host) {
             Some(ComingSleep::new(SleepVerdict::NeededAgain, ctx.now))
+        } else if machines::why_left_on(ctx, host).is_some() {
+            Some(ComingSleep::new(SleepVerdict::LeftOn, ctx.now))
         } else {
             judge_sleep(ctx, host, end, before.get(host))
         };

@@ -22,6 +22,7 @@ use super::stay::{
 };
 use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
+use crate::plan::constraints::machines;
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::stuck_after_its_start;
@@ -528,6 +529,10 @@ fn beginning(ctx: &PlanContext<'_>) -> Timestamp {
 }
 
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> {
+    if let Some(block) = machines::why_left_on(ctx, host) {
+        return Some((OnKind::Blocked, block.sentence));
+    }
+
     // The wake that brings an untested host up also counts as its test.
     let will_be_tested = !ctx.proven(host) && !ctx.state(host).serves();
     let obstacle = match lasting_obstacle(ctx, host) {
