@@ -64,7 +64,7 @@ pub use quorum::{CorosyncConf, Evidence};
 pub use sender::{SendErrors, SendFailure, WolTargets};
 use serde::{Deserialize, Serialize};
 pub use settings::{EvidenceKind, Here, Mode};
-pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues};
+pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues, Silence};
 pub use task::{
     ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, shutdown_began, shutting_down,
 };

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 
 /// How long earlier values are kept. A condition that held within this time still counts, so that a
 /// fluctuating value does not switch hosts on and off.
@@ -69,6 +70,13 @@ pub struct BatteryTime {
     pub until: Option<Timestamp>,
 }
 
+/// The times between which a signal that used to work became unreadable.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Silence {
+    pub last_read: Timestamp,
+    pub first_failed: Timestamp,
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Signal {
     /// The last value, and when it was read.
@@ -87,9 +95,18 @@ pub struct Signal {
     pub battery_times: Vec<BatteryTime>,
     /// The longest time for which a condition on it must hold; earlier values are kept that long.
     pub delay: Duration,
+    /// Set if an earlier service could read the signal, and this one has not yet.
+    pub silence_at_start: Option<Silence>,
 }
 
 impl Signal {
+    /// When the signal became unreadable. `None` if it works, or never did.
+    pub fn silence(&self) -> Option<Silence> {
+        let Some((_, last_read)) = self.last else { return self.silence_at_start };
+        let (_, first_failed) = self.fault.as_ref()?;
+        Some(Silence { last_read, first_failed: *first_failed })
+    }
+
     pub fn take(&mut self, reading: SignalReading<impl Into<SignalValues>>) {
         let at = reading.at;
         // First apply the old list up to now, so that its last value is recorded before the reading

@@ -11,12 +11,13 @@
 //! - `plugs`: one that was switched off is an entry, and is switched on in the first turn.
 //! - `policy_updates`: the source of policies is read again at the start.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
-use spot_model::{Here, HostName, Mode, Observation};
+use spot_model::{Here, HostName, Mode, Observation, Signal, Silence};
 use spot_planner::ledger::{Entry, Ledger, NOTICE_BEFORE_SLEEP, QUICK_RESTART};
 use spot_planner::plan::NeedTimer;
 use spot_planner::reasons::AnnouncedEnd;
@@ -26,6 +27,9 @@ use super::Service;
 use super::signals::SignalHistory;
 use super::timekeeping::ClockRecord;
 use crate::journal::{JournalError, JournalStore};
+
+/// A signal that worked when a service ended was last read about this long before.
+const SIGNAL_READ_WITHIN: Duration = Duration::from_mins(1);
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -37,6 +41,7 @@ struct Timers {
     doors: BTreeMap<String, Timestamp>,
     /// The signals on which a condition is about to begin or cease to count.
     signals: BTreeMap<String, SignalHistory>,
+    sources: SignalSources,
     /// Since when the pool has needed each host, or has not.
     pool: BTreeMap<HostName, NeedTimer>,
     /// Since when each power-off has only been waiting.
@@ -44,6 +49,36 @@ struct Timers {
     /// Since when no wake-up packet can be sent to each host.
     unsendable: BTreeMap<HostName, Timestamp>,
     clock: ClockRecord,
+}
+
+/// Which signals could be read. This shows after a restart whether one sleeps with its host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct SignalSources {
+    working: BTreeSet<String>,
+    silent: BTreeMap<String, Silence>,
+}
+
+impl SignalSources {
+    fn of(seen: &Observation) -> SignalSources {
+        let mut sources = SignalSources::default();
+        for (name, signal) in &seen.signals {
+            if let Some(silence) = signal.silence() {
+                sources.silent.insert(name.clone(), silence);
+            } else if signal.last.is_some() {
+                sources.working.insert(name.clone());
+            }
+        }
+        sources
+    }
+
+    /// When each signal fell silent, if it cannot be read after this `absence`.
+    fn silences_after(&self, absence: &Absence<'_>) -> BTreeMap<String, Silence> {
+        let meanwhile =
+            Silence { last_read: absence.alive - SIGNAL_READ_WITHIN, first_failed: absence.now };
+        let mut silences = self.silent.clone();
+        silences.extend(self.working.iter().map(|name| (name.clone(), meanwhile)));
+        silences
+    }
 }
 
 /// What the previous service knew about the system clock.
@@ -63,6 +98,20 @@ pub(super) struct RestartState {
     /// The saved histories of signals that have not been read since the restart. Each is resumed
     /// with its first reading.
     unread_signals: BTreeMap<String, SignalHistory>,
+    /// When the signals fell silent that have not been read since the restart.
+    silences: BTreeMap<String, Silence>,
+}
+
+impl RestartState {
+    /// Adds what the previous service knew to the `signals` that have not been read yet.
+    pub(super) fn recall_silences(&mut self, signals: &mut BTreeMap<String, Signal>) {
+        for (name, signal) in signals {
+            if signal.last.is_some() {
+                self.silences.remove(name);
+            }
+            signal.silence_at_start = self.silences.get(name).copied();
+        }
+    }
 }
 
 impl<S: Backend> Service<S> {
@@ -78,6 +127,8 @@ impl<S: Backend> Service<S> {
         if let Some(alive) = self.restart.previous_alive {
             let absence =
                 Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
+            self.restart.silences = saved.sources.silences_after(&absence);
+
             let is_newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
             if !is_newly_armed {
                 for host in in_force.policy.hosts().keys() {
@@ -155,6 +206,7 @@ impl<S: Backend> Service<S> {
             ends: ends.collect(),
             doors: ledger.in_use.doors().filter_map(last_request).collect(),
             signals,
+            sources: seen.map_or_else(|| saved.sources.clone(), SignalSources::of),
             pool: self.previous_turn.pool.watches.clone(),
             waiting: self.power_off_watch.waits.clone(),
             unsendable: self.unsendable_since.clone(),

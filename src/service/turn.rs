@@ -125,6 +125,7 @@ impl<S: Backend> Service<S> {
         self.pause_signals_of_stopped_guests(seen);
         self.resume_signals(seen.at.civil);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
+        self.restart.recall_silences(&mut seen.signals);
 
         if let Some(policy) = self.policy() {
             self.activity = activity::observe(policy, self.store.ledger(), seen, &self.activity);

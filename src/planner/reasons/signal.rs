@@ -237,7 +237,8 @@ fn why_unread(facts: &Facts<'_>, host: &HostName, condition: &Condition) -> Opti
         return Some(block);
     }
     if let Some((why, since)) = &signal.fault {
-        let has_lasted = *since + REPORTED_UNREAD_AFTER <= facts.now;
+        let since = signal.silence().map_or(*since, |silence| silence.first_failed);
+        let has_lasted = since + REPORTED_UNREAD_AFTER <= facts.now;
         return has_lasted.then(|| blocked!("signal_unread", host, signal = name, why));
     }
 

@@ -289,14 +289,13 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
 
 /// Whether a signal fell silent just as a host was shut down.
 fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
-    let Some((_, last_read_at)) = &signal.last else { return false };
-    let Some((_, silent_since)) = &signal.fault else { return false };
+    let Some(silence) = signal.silence() else { return false };
     !signal.ups
         && ctx.ledger.hosts.values().filter_map(|record| record.off).any(|off| {
             let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);
             intended
-                && *last_read_at <= off.gone.unwrap_or(off.at)
-                && off.at <= *silent_since + MAX_DRAIN_TIME
+                && silence.last_read <= off.gone.unwrap_or(off.at)
+                && off.at <= silence.first_failed + MAX_DRAIN_TIME
         })
 }
 
