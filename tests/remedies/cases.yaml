@@ -762,6 +762,8 @@ not_played:
   # These have several steps, of which none helps alone.
   blocked backup_failed/frozen: &steps the story a-missed-backup-is-repeated-on-a-frozen-host carries it out
   causes remedy/up_server: *steps
+  # Only its advice differs from a case above.
+  blocked wake_failing/no_packet: the case of wake_failing carries out the same command
   # This takes several rounds.
   blocked sleep_undone: the story the-ha-balancer-moves-it-back carries it out
   blocked sleep_undone/drains: the story a-down-works-after-three-cancelled-power-offs carries it out

@@ -386,7 +386,8 @@ fn check_test_wake(
     record: Option<&HostRecord>,
     findings: &mut DoctorFindings,
 ) {
-    if host.macs.is_empty() {
+    // Other wake methods have findings of their own.
+    if !host.wakes_by_packet() {
         return;
     }
 

@@ -89,6 +89,11 @@ pub(super) const ROWS: &[Row] = &[
         "check its power, its `mac:`, and Wake-on-LAN in its firmware, or reset it. To try again now: [spot up {host}]",
     ),
     (
+        "wake_failing/no_packet",
+        "{host} did not come up after {times}; spot keeps trying while the host is needed",
+        "check that {methods} can switch it on, and look at its console to see whether it boots. To try again now: [spot up {host}]",
+    ),
+    (
         "wake_failing/unseen",
         "{host} still does not answer after {times} to wake it. spot keeps trying while the host is needed",
         "check its power and its network; `spot doctor` shows why it does not answer",

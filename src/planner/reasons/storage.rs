@@ -35,6 +35,36 @@ const MAX_UNMOUNT_TIME: Duration = Duration::from_secs(120);
 /// PVE has started the guests of a host within this time after its boot.
 const MAX_STARTUP_TIME: Duration = Duration::from_secs(900);
 
+/// Whether `storage` may be disabled only until the `after_on` hooks of its server have run.
+pub fn awaits_hook(facts: &Facts<'_>, storage: &str) -> bool {
+    facts.policy.hosts().iter().any(|(host, settings)| {
+        !settings.after_on.is_empty()
+            && may_serve(facts, host, storage)
+            && !are_storages_read_since_hooks(facts, host)
+    })
+}
+
+/// Whether the policy says that `host` or one of its guests serves `storage`, or implies it by
+/// waking a machine for the backups to it.
+fn may_serve(facts: &Facts<'_>, host: &HostName, storage: &str) -> bool {
+    let mut served = facts.policy.host(host).into_iter().flat_map(|settings| &settings.serves);
+    let is_server = |guest: Guest<'_>| guest.served_storages().iter().any(|name| name == storage);
+
+    served.any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
+        || facts.guests_on(host).any(is_server)
+        || (facts.seen.is_machine(host) && facts.policy.is_on_for_backups(host, storage))
+}
+
+fn are_storages_read_since_hooks(facts: &Facts<'_>, host: &HostName) -> bool {
+    let record = facts.ledger.host(host);
+    let Some((ready, ended)) = record.ready.zip(record.hooks.ended_at) else { return false };
+
+    ready <= ended
+        && record.hooks.running.is_none()
+        && !record.prepares_sleep()
+        && facts.seen.was_asked_since(&Question::Storages, ended)
+}
+
 /// The storages for guests that `server` serves, once for each other host that has them.
 pub fn served<'a>(
     facts: &Facts<'a>,

@@ -117,6 +117,13 @@ impl<'s> Announcement<'s> {
         sleep.is_some_and(|sleep| sleep.awaited_guests.contains(&guest.vmid))
     }
 
+    /// Whether the power-off waits for this guest, or would do so if it came into use.
+    fn would_wait_for(&self, guest: &GuestView) -> bool {
+        let sleep = self.status.coming_sleeps.get(&self.host.name);
+        self.waits_for(guest)
+            || sleep.is_some_and(|sleep| sleep.protected_guests.contains(&guest.vmid))
+    }
+
     /// Whether the host is due to go off only because a use has paused, and it is too early to
     /// announce the end of that use.
     fn is_use_likely_to_go_on(&self) -> bool {
@@ -294,7 +301,7 @@ impl<'s> Announcement<'s> {
         let command = format!("to keep it on longer, run spot up {}", self.host.name);
         let unprotected: Vec<_> = self
             .interrupted_guests()
-            .filter(|guest| !rule_has_in_use(guest) && !self.waits_for(guest))
+            .filter(|guest| !rule_has_in_use(guest) && !self.would_wait_for(guest))
             .map(|guest| format!("guest {}", guest.vmid))
             .collect();
 

@@ -80,6 +80,21 @@ const CASES: &[Case] = &[
         never_says: &["(remark)", "powered off at"],
     },
     Case {
+        story: "a-hook-of-spot-enables-the-backup-storage",
+        says: &["hook attach"],
+        never_says: &["so backup job weekly fails", "--disable 0"],
+    },
+    Case {
+        story: "a-failed-wake-names-its-own-method",
+        says: &["check that plug-host2 can switch it on"],
+        never_says: &["`mac:`", "Wake-on-LAN in its firmware"],
+    },
+    Case {
+        story: "the-notice-does-not-ask-for-in-use-where-spot-waits-anyway",
+        says: &["to keep it on longer, run spot up host3"],
+        never_says: &["`in_use: wait`"],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

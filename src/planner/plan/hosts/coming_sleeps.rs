@@ -11,7 +11,7 @@ use spot_model::{HostName, Vmid};
 use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
 use super::undone::may_drain_again;
-use crate::ledger::NOTICE_BEFORE_SLEEP;
+use crate::ledger::{NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
@@ -49,6 +49,8 @@ pub struct ComingSleep {
     pub may_get_vote: bool,
     /// The guests that are in use, and for which the power-off waits if their use goes on.
     pub awaited_guests: Vec<Vmid>,
+    /// The guests for which the power-off would wait if they were in use by then.
+    pub protected_guests: Vec<Vmid>,
     /// When the host really goes off. The service fills this in.
     pub forecast: Option<ExpectedPowerOff>,
     /// The verdict is reused until this time.
@@ -74,6 +76,7 @@ impl ComingSleep {
             follows_window: false,
             may_get_vote: false,
             awaited_guests: Vec::new(),
+            protected_guests: Vec::new(),
             forecast: None,
             next_read,
             asked_at: None,
@@ -126,12 +129,21 @@ pub(in crate::plan) fn report(
             .filter(|guest| use_state(ctx, *guest).is_in_use())
             .map(|guest| guest.vmid)
             .collect();
+        let protected_guests = protected_guests(ctx, host, end);
         sleeps.insert(
             host.clone(),
-            ComingSleep { follows_window, may_get_vote, awaited_guests, ..sleep },
+            ComingSleep { follows_window, may_get_vote, awaited_guests, protected_guests, ..sleep },
         );
     }
     sleeps
+}
+
+fn protected_guests(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> Vec<Vmid> {
+    let sleep = Postponement { due: end, is_saving: false };
+    ctx.running_on(host)
+        .filter(|guest| in_use::limit(ctx, *guest, sleep).is_some_and(|limit| end < limit))
+        .map(|guest| guest.vmid)
+        .collect()
 }
 
 fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> bool {

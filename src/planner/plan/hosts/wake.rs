@@ -21,7 +21,7 @@ use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::{HostState, is_outside};
-use crate::reasons::ways::TEST_WAKE_TIMEOUT;
+use crate::reasons::ways::{TEST_WAKE_TIMEOUT, usable};
 use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
     readiness, sender, wake_blocks,
@@ -402,6 +402,8 @@ fn backoff(
         blocked!("wake_failing/not_sent", host, why)
     } else if may_be_running(ctx, host) {
         blocked!("wake_failing/unseen", host, times)
+    } else if ctx.policy.host(host).is_some_and(|settings| !settings.wakes_by_packet()) {
+        blocked!("wake_failing/no_packet", host, times, methods = list(usable(ctx, host)))
     } else {
         blocked!("wake_failing", host, times)
     };

@@ -14,7 +14,7 @@ use crate::reasons::activity::use_settings;
 use crate::reasons::dependencies::are_declared;
 use crate::reasons::identity::{guest_named, name_of};
 use crate::reasons::pve_settings::{restrict_storage, startup_changes};
-use crate::reasons::storage::{configured_at, is_mounted, served_by_guest};
+use crate::reasons::storage::{awaits_hook, configured_at, is_mounted, served_by_guest};
 use crate::reasons::{Blocked, Facts, Guest, blocked};
 
 /// How often a member's report is read while its votes are in disorder.
@@ -135,7 +135,7 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
             served_by_guest(ctx, server).filter(|listed| listed.name == *storage).collect();
         let mounts = listed.iter().filter(|mount| is_mounted(mount) && mount.host != *host);
         let hosts = list(mounts.map(|mount| &mount.host));
-        if listed.is_empty() {
+        if listed.is_empty() && !awaits_hook(ctx, storage) {
             found.push(blocked!("needs_mismatch/no_storage", guest, storage).part(storage));
         } else if may_be_stopped && !hosts.is_empty() {
             let command = restrict_storage(ctx.seen, storage, host);

@@ -23,7 +23,7 @@ use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::pool::outlook::StaySource;
 use crate::plan::placement::pool::own_hours::{OwnReason, own_reasons};
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::storage::{is_mounted, served};
+use crate::reasons::storage::{awaits_hook, is_mounted, served};
 use crate::reasons::time_off::is_not_ready;
 use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
@@ -47,9 +47,10 @@ pub fn missed(
     let mut missed = Vec::new();
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
-        // Owners disable a storage so that its server can sleep, and enable it in the job's hook.
+        // Owners disable a storage so that its server can sleep, and enable it in a hook.
         if !ctx.ledger.backups.has_script(job)
             && storages.get(storage).is_some_and(|config| config.disabled)
+            && !awaits_hook(ctx, storage)
         {
             missed.push(blocked!("backup_missed/disabled", job = job.id, storage));
             continue;
