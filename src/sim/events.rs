@@ -84,6 +84,9 @@ impl World {
             Event::HibernationFails(guest) => {
                 self.inject_task_fault("qmsuspend", Some(*guest), InjectedFailure::Aborted)
             }
+            Event::StateStorageFull(guest) => {
+                self.inject_task_fault("qmsuspend", Some(*guest), InjectedFailure::Full)
+            }
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
                 self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));

@@ -233,6 +233,8 @@ pub enum Event {
     StorageFull(Vmid),
     /// The next hibernation of the guest fails halfway.
     HibernationFails(Vmid),
+    /// The next hibernation of the guest runs out of space, and leaves it running and locked.
+    StateStorageFull(Vmid),
     /// PVE replicates a guest's disks.
     Replicate {
         guest: Vmid,
@@ -617,6 +619,7 @@ impl Event {
             | Event::PausedOnArrival(_)
             | Event::StorageFull(_)
             | Event::HibernationFails(_)
+            | Event::StateStorageFull(_)
             | Event::ArmHa(_)
             | Event::HaState { .. }
             | Event::Configure { .. }

@@ -178,7 +178,7 @@ pub(crate) enum InjectedFailure {
     Dies,
     /// The guest arrives but stays paused: PVE cannot resume it there.
     Pauses,
-    /// The target has no space for the guest's disks.
+    /// The target has no space for the guest's disks or its saved memory.
     Full,
 }
 
@@ -539,6 +539,11 @@ impl World {
                 let error =
                     "unable to save VM state and RAM - qemu_savevm_state_complete_precopy error -5";
                 self.abort_task(id, error);
+            }
+            // As recorded on PVE 9.2: the error names no cause, and the lock stays.
+            (Some(InjectedFailure::Full), Step::Done) if task.action == TaskAction::Hibernate => {
+                let error = "query-savevm failed with error 'qemu_savevm_state_iterate error -5'";
+                self.end_task(id, error);
             }
             (Some(InjectedFailure::Full), Step::Switch) => {
                 let error = "ERROR: storage migration for disk to target failed: no space left";

@@ -124,6 +124,11 @@ pub(super) const ROWS: &[Row] = &[
         "wait until the lock is released; if no task of guest {guest} runs any more: {unlock}",
     ),
     (
+        "guest_locked/hibernation",
+        "guest {guest} on {host} is still locked after a failed hibernation ({why})",
+        "free some space if that storage is full, and then unlock the guest: {unlock}",
+    ),
+    (
         "guest_locked/backup",
         "guest {guest} on {host} is being backed up",
         "wait until the backup has finished",

@@ -17,6 +17,7 @@ use spot_model::{
 
 use super::{STOP_BEGINS_WITHIN, search_for_task};
 use crate::ledger::Ledger;
+use crate::reasons::state_storage;
 
 /// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
 /// begun.
@@ -595,6 +596,11 @@ fn guest_outcome(
         }
         TaskState::Ended { ended_at, .. } if has_wanted_state => {
             is_state_current(pending, observed, ended_at).then_some(Outcome::Effective)
+        }
+        TaskState::Ended { ok: false, exit_status, .. }
+            if matches!(sent.request, Request::Hibernate { .. }) =>
+        {
+            failed(state_storage::explain_failure(seen, ledger, guest, host, exit_status))
         }
         TaskState::Ended { ok: false, exit_status, .. } => failed(exit_status),
         // The guest did stop, but somebody started it again at once. Only the task of that start

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{GuestKind, Observation, Question};
+use spot_model::{GuestKind, HostName, Observation, Question, Vmid};
 use spot_policy::Policy;
 
 use super::facts::{Facts, Guest};
@@ -65,13 +65,60 @@ pub(crate) fn starts_at_boot(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     facts.seen.guest_facts(guest.vmid).map_or(guest.record.onboot, |config| config.onboot)
 }
 
+/// PVE's `error` for a hibernation, with the storage and its free space if the memory could not be
+/// written. PVE names neither, even if that storage is full.
+pub(crate) fn explain_failure(
+    seen: &Observation,
+    ledger: &Ledger,
+    guest: Vmid,
+    host: &HostName,
+    error: String,
+) -> String {
+    let name = last_known_storage(seen, ledger, guest);
+    let Some(name) = name.filter(|_| error.contains("savevm")) else { return error };
+
+    let free = seen
+        .storages
+        .iter()
+        .find(|storage| storage.host == *host && storage.name == name)
+        .and_then(|storage| storage.free_bytes)
+        .map_or_else(|| "may be full".to_owned(), |bytes| format!("reports {} free", size(bytes)));
+    format!("its memory could not be saved to storage {name}, which {free}: {error}")
+}
+
+/// `300 KiB`, `1500 MiB`, `232 GiB`
+fn size(bytes: u64) -> String {
+    let (unit, name) = [(1_u64 << 30, "GiB"), (1 << 20, "MiB")]
+        .into_iter()
+        .find(|(unit, _)| bytes >= 10 * unit)
+        .unwrap_or((1 << 10, "KiB"));
+    format!("{} {name}", bytes / unit)
+}
+
 fn storage_of<'a>(facts: &Facts<'a>, guest: Guest<'a>) -> Option<&'a str> {
     let config = facts.seen.guest_facts(guest.vmid);
     if config.is_some_and(|config| config.blocks_hibernation().is_some()) {
         return None;
     }
 
-    config
-        .and_then(|config| config.state_storage(&facts.seen.storages))
-        .or(guest.record.state_storage.as_deref())
+    last_known_storage(facts.seen, facts.ledger, guest.vmid)
+}
+
+fn last_known_storage<'a>(
+    seen: &'a Observation,
+    ledger: &'a Ledger,
+    guest: Vmid,
+) -> Option<&'a str> {
+    seen.guest_facts(guest)
+        .and_then(|config| config.state_storage(&seen.storages))
+        .or(ledger.guest(guest).state_storage.as_deref())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn little_free_space_is_not_rounded_to_nothing() {
+        let sizes = [0, 307_200, 1500 << 20, 232 << 30].map(super::size);
+        assert_eq!(sizes, ["0 KiB", "300 KiB", "1500 MiB", "232 GiB"]);
+    }
 }

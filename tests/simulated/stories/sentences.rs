@@ -95,6 +95,15 @@ const CASES: &[Case] = &[
         never_says: &["`in_use: wait`"],
     },
     Case {
+        story: "a-hibernation-onto-a-full-storage",
+        says: &[
+            "failed hibernation (its memory could not be saved to storage small",
+            "which reports 232 GiB free",
+            "qm unlock 141",
+        ],
+        never_says: &[],
+    },
+    Case {
         story: "an-inverter-sleeps-every-night",
         says: &["accept: [{ problem: signal_unread, of: host3 }]"],
         never_says: &[],

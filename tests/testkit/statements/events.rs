@@ -227,6 +227,7 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::DiesOnArrival(guest)
         | Event::HaState { guest, .. }
         | Event::HibernationFails(guest)
+        | Event::StateStorageFull(guest)
         | Event::Hide(guest)
         | Event::Knock(Subject::Guest(guest))
         | Event::LockGuest { guest, .. }

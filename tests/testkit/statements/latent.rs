@@ -23,7 +23,9 @@ impl LatentFaults {
             | Event::MigrationProblems(guest)
             | Event::PausedOnArrival(guest)
             | Event::StorageFull(guest) => Trigger::Migration(*guest),
-            Event::HibernationFails(guest) => Trigger::Hibernation(*guest),
+            Event::HibernationFails(guest) | Event::StateStorageFull(guest) => {
+                Trigger::Hibernation(*guest)
+            }
             Event::ComesBack(host) => Trigger::PowerOff(host.clone()),
             Event::TaskIdle { kind, guest } | Event::TaskVanishes { kind, guest } => {
                 Trigger::Task { is_start: kind.ends_with("start"), guest: *guest }

@@ -89,6 +89,20 @@ pub fn is_backup_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
     let unlock = guest.kind.unlock(guest.vmid, &guest.host);
+    if lock == "suspending"
+        && let Some(failure) = guest.record.failures.get(&AttemptKind::Hibernate)
+        && let Some(why) = &failure.because
+        && guest.record.last_event_at() <= Some(failure.at)
+    {
+        return blocked!(
+            "guest_locked/hibernation",
+            host = guest.host,
+            guest = guest.vmid,
+            why,
+            unlock
+        );
+    }
+
     blocked!("guest_locked", host = guest.host, guest = guest.vmid, lock, unlock)
 }
 
