@@ -5,7 +5,7 @@ use spot_messages::coded;
 use spot_model::HostName;
 
 use super::facts::Facts;
-use super::pause::paused;
+use super::pause::allows_staying_on;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::{outage, schedule};
 use crate::ledger::{CommandTag, Entry, Lease};
@@ -17,11 +17,11 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     }
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
 
-    // A host whose schedule is paused does not stay on to wait for the booking. It is woken again
-    // in time.
-    let soon = match paused(facts, host) {
-        Some(_) => facts.lead(host),
-        None => schedule::soon(facts, host, settings),
+    // A host that was sent off does not stay on to wait for the booking. It is woken again in time.
+    let soon = if allows_staying_on(facts, host) {
+        schedule::soon(facts, host, settings)
+    } else {
+        facts.lead(host)
     };
 
     let reason = |booked: &Lease| {

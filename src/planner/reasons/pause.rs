@@ -89,6 +89,16 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     pauses(facts, host).into_iter().next()
 }
 
+/// Whether `host` may stay on in spite of its pauses, to avoid a short sleep before its next window
+/// or booking. A pause without a named end allows that once the host has been off for it.
+pub fn allows_staying_on(facts: &Facts<'_>, host: &HostName) -> bool {
+    let record = facts.ledger.host(host);
+    pauses(facts, host).iter().all(|pause| {
+        let has_been_off = !record.member || record.came_up > Some(pause.since);
+        has_been_off && pause.outlasts_wake() && pause.rank != Rank::TimedDown
+    })
+}
+
 /// The pause that keeps `host` off against `wish`. Its `until` is when the wish gets through.
 pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<ActivePause> {
     pauses(facts, host)

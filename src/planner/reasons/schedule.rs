@@ -12,7 +12,7 @@ use super::backup_needs;
 use super::facts::Facts;
 use super::order::Wish;
 use super::outage;
-use super::pause::{pause_against, paused};
+use super::pause::{allows_staying_on, pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{HostRecord, SHORTEST_SLEEP};
 
@@ -25,19 +25,23 @@ const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
     if settings.tier == Tier::Low
-        || paused(facts, host).is_some()
+        || !allows_staying_on(facts, host)
         || facts.pausing_signal(host).is_some()
     {
         return Vec::new();
     }
 
     let horizon = facts.now + soon(facts, host, settings);
+    let is_on = facts.ledger.host(host).member;
+    let pause = paused(facts, host);
+    let counts =
+        |window: Opening| pause.as_ref().is_none_or(|pause| is_on && pause.end() <= window.opens);
     let open =
         facts.open_windows(host).iter().filter(|window| !skips_remainder_of(facts, host, window));
     let coming = facts.next_windows(host).iter().filter(|window| window.opening.opens <= horizon);
 
     let mut reasons = Vec::new();
-    for window in open.chain(coming) {
+    for window in open.chain(coming).filter(|window| counts(window.opening)) {
         let scopes = if window.for_backups {
             backup_servers(facts, host, window)
         } else {
@@ -52,6 +56,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     for (rule, next) in signalled(facts, host) {
         if let Some(next) = next
             && next.opens <= horizon
+            && counts(next)
         {
             reasons.push(window_reason(facts, host, &rule.name, next));
         }

@@ -30,7 +30,7 @@ use crate::plan::state::HostState;
 use crate::reasons::activity::{WATCHES_FOR, use_state};
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
-use crate::reasons::pause::{ActivePause, pauses};
+use crate::reasons::pause::{ActivePause, allows_staying_on, pauses};
 use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
@@ -94,6 +94,8 @@ pub struct HostOutlook {
     pub pauses: Vec<Range<Timestamp>>,
     /// The time for which idleness has paused its schedule.
     pub idle_pause: Option<Range<Timestamp>>,
+    /// Its present pauses let it stay on if it is needed again soon.
+    pub may_stay_on_in_pause: bool,
     /// The parts of the pauses in which not even new demand wakes the host.
     pub pauses_against_demand: Vec<Range<Timestamp>>,
     /// The whole windows whose cheapest hours are not known yet, each with its policy.
@@ -256,6 +258,7 @@ impl HostOutlook {
         if let Some(pause) = by_people.into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
         }
+        self.may_stay_on_in_pause = allows_staying_on(ctx, host);
 
         let later_demand = Wish::demand(Timestamp::MAX);
         if let Some(pause) = pause_against(ctx, host, later_demand).filter(lasts) {

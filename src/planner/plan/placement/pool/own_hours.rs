@@ -203,10 +203,15 @@ impl<'a> OwnHours<'a> {
             let delay = if assumption.is_hindered { outlook.terms.min_off } else { Duration::ZERO };
             let lead = lead.saturating_sub(shown_lead(delay));
             let gap = outlook.shortest_gap_if(assumption.ending);
+            let pauses_in_gap: Vec<_> = if outlook.may_stay_on_in_pause {
+                outlook.pauses_against_demand_if(assumption).collect()
+            } else {
+                self.pauses.clone()
+            };
 
             let reason_ends = first.end;
             for (before, wakes, pauses) in
-                [(lead, wakes, &pauses), (gap, Wakes::Never, &self.pauses)]
+                [(lead, wakes, &pauses), (gap, Wakes::Never, &pauses_in_gap)]
             {
                 let ahead =
                     without(times.start - before..times.start, pauses).into_iter().map(|times| {
