@@ -497,6 +497,7 @@ impl GuestFacts {
             .iter()
             .map(|name| known.iter().find(|storage| storage.name == *name))
             .collect::<Option<_>>()?;
+        candidates.retain(|storage| !storage.content.refuses_vm_state);
         if candidates.iter().any(|storage| storage.shared) {
             candidates.retain(|storage| storage.shared);
         }
@@ -532,19 +533,21 @@ mod tests {
     #[test]
     fn memory_is_saved_to_a_shared_storage_first_and_then_to_one_with_files() {
         let known = [
-            ("ceph", "rbd", true),
-            ("hdd", "dir", false),
-            ("lvm", "lvmthin", false),
-            ("nas", "nfs", true),
-            ("ssd", "dir", false),
-            ("zfs", "zfspool", false),
+            ("ceph", "rbd", true, "images"),
+            ("hdd", "dir", false, "images"),
+            ("lvm", "lvmthin", false, "images"),
+            ("nas", "nfs", true, "images"),
+            ("ssd", "dir", false, "images"),
+            ("zfs", "zfspool", false, "images"),
+            ("disks", "nfs", true, "vm-vol,ct-vol"),
+            ("states", "nfs", true, "vm-vol,vm-state"),
         ]
-        .map(|(name, kind, shared)| ObservedStorage {
+        .map(|(name, kind, shared, content)| ObservedStorage {
             host: "host2".into(),
             name: name.into(),
             kind: Some(kind.into()),
             shared,
-            holds_disks: true,
+            content: crate::StorageContent::parse(Some(content)),
             available: true,
             free_bytes: None,
         });
@@ -555,6 +558,9 @@ mod tests {
             ("hdd ssd zfs", Some("ssd")),
             ("ceph ssd", Some("ceph")),
             ("ceph nas", Some("nas")),
+            ("disks", Some("local")),
+            ("disks lvm", Some("lvm")),
+            ("lvm states", Some("states")),
             ("hidden ssd", None),
         ] {
             let disk_storages = disks.split_whitespace().map(str::to_owned).collect();

@@ -29,6 +29,7 @@ pub mod rights;
 mod sender;
 mod settings;
 pub mod signal;
+mod storage_content;
 pub mod task;
 pub mod upkeep;
 mod wake_card;
@@ -65,6 +66,7 @@ pub use sender::{SendErrors, SendFailure, WolTargets};
 use serde::{Deserialize, Serialize};
 pub use settings::{EvidenceKind, Here, Mode};
 pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues, Silence};
+pub use storage_content::StorageContent;
 pub use task::{
     ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, shutdown_began, shutting_down,
 };
@@ -118,8 +120,7 @@ pub struct ObservedStorage {
     /// `dir`, `zfspool`, `nfs`, …
     pub kind: Option<String>,
     pub shared: bool,
-    /// Whether it can hold the disks of guests, and not only backups, ISO images and the like.
-    pub holds_disks: bool,
+    pub content: StorageContent,
     pub available: bool,
     pub free_bytes: Option<u64>,
 }
@@ -599,7 +600,7 @@ impl Observation {
     pub fn shared_disk_storages(&self) -> BTreeSet<&str> {
         self.storages
             .iter()
-            .filter(|storage| storage.shared && storage.holds_disks)
+            .filter(|storage| storage.shared && storage.content.holds_disks)
             .map(|storage| storage.name.as_str())
             .collect()
     }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
-use spot_model::{BackupDefaults, DeviceLink, HostName, Mac, rights};
+use spot_model::{BackupDefaults, DeviceLink, HostName, Mac, StorageContent, rights};
 
 use super::wire;
 
@@ -342,16 +342,29 @@ impl Client {
         self.get(to, path, &[], READ_LIMIT, wire::node_time).await
     }
 
+    /// `has_volume_types` says that a storage of the cluster has a content type of PVE 9.3.
     pub async fn storages_missing(
         &self,
         to: &HostName,
         node: &str,
+        has_volume_types: bool,
     ) -> Result<Vec<String>, ReadError> {
-        let path = format!("/nodes/{node}/storage");
         // Without a content filter PVE probes every storage in turn, and a backup server that is
         // off takes 10 s.
-        let disks = [("content", "images,rootdir")];
-        self.get(to, path, &disks, STORAGE_LIMIT, wire::storages_missing).await
+        let read = async |filter: String| {
+            let path = format!("/nodes/{node}/storage");
+            let params = [("content", filter.as_str())];
+            self.get(to, path, &params, STORAGE_LIMIT, wire::storages_missing).await
+        };
+
+        if has_volume_types {
+            match read(StorageContent::full_filter()).await {
+                // This host has not been upgraded yet.
+                Err(ReadError::Refused { status: 400, .. }) => {}
+                result => return result,
+            }
+        }
+        read(StorageContent::classic_filter()).await
     }
 
     /// `kind` is `qemu` or `lxc`.

@@ -194,6 +194,8 @@ struct ResultCache {
     guests: CowArc<Guests>,
     shared: BTreeSet<String>,
     tasks: Option<TaskList>,
+    /// A storage in that poll had a content type of PVE 9.3.
+    has_volume_types: bool,
     bulk_actions: BulkActions,
     /// The number of jobs that are asking a host about a `stopall` task.
     stopall_checks: usize,

@@ -306,7 +306,7 @@ impl PollResult {
                 name: storage.storage,
                 kind: storage.kind,
                 shared: storage.shared,
-                holds_disks: storage.holds_disks,
+                content: storage.content,
                 available: storage.available,
                 free_bytes: storage.free_bytes,
             })
@@ -344,6 +344,8 @@ impl PollResult {
         }
         if let Some(guests) = &self.guests {
             cache.guests = guests.clone();
+            cache.has_volume_types =
+                self.storages.iter().any(|storage| storage.content.has_volume_types);
             cache.shared = self
                 .storages
                 .iter()

@@ -385,8 +385,9 @@ impl<'a> ApiJob<'a> {
             .at(host, client.node_status(host, node))
             .await
             .map_err(|error| error.with_request(&format!("/nodes/{node}/status")))?;
+        let has_volume_types = self.context.cache.borrow().has_volume_types;
         let storages_missing = self
-            .at(host, client.storages_missing(host, node))
+            .at(host, client.storages_missing(host, node, has_volume_types))
             .await
             .map_err(|error| error.with_request(&format!("/nodes/{node}/storage")))?;
 

@@ -48,7 +48,7 @@ fn in_a_dry_run_a_machine_is_woken_only_for_a_commanded_host_that_uses_it() {
         name: name.to_owned(),
         kind: None,
         shared: true,
-        holds_disks: true,
+        content: spot_model::StorageContent::ANY,
         available: false,
         free_bytes: None,
     };

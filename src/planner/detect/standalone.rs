@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, ObservedStorage, Question,
-    ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid,
+    ReportedStatus, RunState, StampedAnswer, StandaloneHost, StorageContent, Vmid,
 };
 
 use super::ChangeDetector;
@@ -81,10 +81,10 @@ fn recall_guest(guest: &ListedGuest, host: &HostName, status: RunState) -> Obser
 
 fn recall_storage(storage: &ListedStorage, host: &HostName) -> ObservedStorage {
     let ListedStorage { name, kind, shared } = storage.clone();
-    // The journal does not have the content of a storage, which matters only in a cluster.
-    let holds_disks = true;
+    // The journal does not have the content of a storage, which matters only while it is in use.
+    let content = StorageContent::ANY;
     let host = host.clone();
-    ObservedStorage { host, name, kind, shared, holds_disks, available: false, free_bytes: None }
+    ObservedStorage { host, name, kind, shared, content, available: false, free_bytes: None }
 }
 
 fn list_guest((vmid, guest): (&Vmid, &ObservedGuest)) -> ListedGuest {

@@ -109,7 +109,9 @@ fn last_known_storage<'a>(
     ledger: &'a Ledger,
     guest: Vmid,
 ) -> Option<&'a str> {
+    // The content types of the storages are unknown while a standalone host is off.
     seen.guest_facts(guest)
+        .filter(|_| !seen.standalone_is_off())
         .and_then(|config| config.state_storage(&seen.storages))
         .or(ledger.guest(guest).state_storage.as_deref())
 }

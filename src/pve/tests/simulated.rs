@@ -89,6 +89,37 @@ fn the_reference_home_is_observed_completely() {
 }
 
 #[test]
+fn storages_with_the_content_types_of_pve_9_3_hold_guest_disks() {
+    // The server of all storages is off.
+    let world = "
+hosts:
+  - { name: host1, votes: 3, version: '9.3.1' }
+  - { name: host2, version: '9.2.11' }
+  - { name: host3, state: off }
+storages:
+  - { name: classic, shared: true, kind: nfs, served_by: host3, content: images }
+  - { name: containers, shared: true, kind: nfs, served_by: host3, content: 'backup,ct-vol' }
+  - { name: dumps, shared: true, kind: nfs, served_by: host3, content: 'backup,iso' }
+  - { name: states, shared: true, kind: nfs, served_by: host3, content: vm-state }
+  - { name: vms, shared: true, kind: nfs, served_by: host3, content: vm-vol }
+";
+    let for_guests = ["classic", "containers", "states", "vms"];
+
+    alone(async {
+        let mut home = Home::of(World::read(world).unwrap(), Arc::new(|_| {}));
+        let seen = home.backend.observe(&[]).await;
+        assert_eq!(seen.shared_disk_storages(), for_guests.into());
+
+        for (host, missing) in [("host1", for_guests.as_slice()), ("host2", ["classic"].as_slice())]
+        {
+            let answer = home.answer(Question::Readiness(host.into())).await;
+            let Answer::Readiness(readiness) = answer else { panic!("{answer:?}") };
+            assert_eq!(readiness.storages_missing, missing, "{host}");
+        }
+    });
+}
+
+#[test]
 fn evidence_and_live_lists_match_the_simulated_cluster() {
     alone(async {
         let mut home = Home::new();

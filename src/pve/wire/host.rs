@@ -2,7 +2,7 @@
 //! daemons.
 
 use serde::Deserialize;
-use spot_model::{CpuModel, Mac, Memory};
+use spot_model::{CpuModel, Mac, Memory, StorageContent};
 
 use super::{Scalar, data, flag, number, text};
 
@@ -84,11 +84,7 @@ pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {
         content: Option<String>,
     }
 
-    let for_disks = |entry: &Entry| {
-        entry.content.as_deref().is_none_or(|content| {
-            content.split(',').any(|kind| matches!(kind.trim(), "images" | "rootdir"))
-        })
-    };
+    let for_disks = |entry: &Entry| StorageContent::parse(entry.content.as_deref()).holds_disks;
 
     data::<Vec<Entry>>(body)?
         .into_iter()

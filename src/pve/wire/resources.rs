@@ -7,7 +7,7 @@ use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
-use spot_model::{CowArc, Cpu, RunState, USUAL_ARCHITECTURE};
+use spot_model::{CowArc, Cpu, RunState, StorageContent, USUAL_ARCHITECTURE};
 
 use super::{Scalar, amount, data, flag, number, text, vmid};
 
@@ -62,7 +62,7 @@ pub struct StorageResource {
     pub storage: String,
     pub kind: Option<String>,
     pub shared: bool,
-    pub holds_disks: bool,
+    pub content: StorageContent,
     pub available: bool,
     pub free_bytes: Option<u64>,
 }
@@ -193,10 +193,7 @@ impl Resources {
                 storage: entry.storage.ok_or_else(|| format!("{label} has no name"))?,
                 kind: entry.plugintype.map(Cow::into_owned),
                 shared: entry.shared == Some(true),
-                // A storage whose content is not listed may hold anything.
-                holds_disks: entry.content.is_none_or(|content| {
-                    content.split(',').any(|kind| matches!(kind.trim(), "images" | "rootdir"))
-                }),
+                content: StorageContent::parse(entry.content.as_deref()),
                 available: entry.status.as_deref() == Some("available"),
                 free_bytes: free(entry.disk, entry.maxdisk),
             }),

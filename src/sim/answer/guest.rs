@@ -163,7 +163,15 @@ impl World {
             (self.is_shared(name), has_files.then_some(*name), std::cmp::Reverse(*name))
         };
 
-        let of_disks = guest.disks.iter().map(|disk| &disk.storage).max_by_key(rank);
+        let takes_state = |name: &&String| {
+            self.storages.get(*name).is_none_or(|storage| {
+                let has = |kind: &str| storage.file.content.contains(kind);
+                has("images") || has("vm-state") || !has("vm-vol")
+            })
+        };
+
+        let of_disks =
+            guest.disks.iter().map(|disk| &disk.storage).filter(takes_state).max_by_key(rank);
         guest.config.get("vmstatestorage").or(of_disks).map_or("local", String::as_str)
     }
 

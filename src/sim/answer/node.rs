@@ -8,7 +8,7 @@ use spot_model::{GuestKind, HostName, Mac};
 use super::host_services::ReplicationDetail;
 use super::{
     Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, failed, guest, host_services,
-    past, report, tasks,
+    past, report, tasks, versions,
 };
 use crate::guests::{Guest, GuestRunState};
 use crate::power::{Host, RequestedBy};
@@ -156,7 +156,10 @@ pub(super) fn route(
         }
         ("GET", ["storage"]) => {
             let known = ["content", "enabled", "target", "storage", "format"];
-            forwarded(context, node, &known, |context| Ok(storages(context).into()))
+            forwarded(context, node, &known, |context| {
+                check_content_types(context)?;
+                Ok(storages(context).into())
+            })
         }
         ("GET", ["storage", storage, "content"]) => {
             context.require_privilege(&format!("/storage/{storage}"), "Datastore.Audit")?;
@@ -453,6 +456,17 @@ fn services(context: &RequestContext) -> Vec<Value> {
         })
     };
     SERVICES.into_iter().map(entry).collect()
+}
+
+/// PVE rejects a filter with a content type that it does not know.
+fn check_content_types(context: &RequestContext) -> Result<(), ApiRefusal> {
+    let filter = context.params.get("content").map_or("", String::as_str);
+    match filter.split(',').find(|kind| matches!(*kind, "vm-vol" | "ct-vol" | "vm-state")) {
+        Some(kind) if !context.is_at_least(versions::VOLUME_TYPES) => {
+            Err(bad_parameter("content", format!("invalid format - invalid content type '{kind}'")))
+        }
+        Some(_) | None => Ok(()),
+    }
 }
 
 fn storages(context: &RequestContext) -> Value {

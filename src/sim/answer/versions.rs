@@ -22,6 +22,8 @@ pub(super) const MAPPED: Release = (8, 0);
 pub(super) const MAPPED_IN_FULL: Release = (8, 4);
 /// The HA state of a host, listed among the resources.
 pub(super) const HOST_IN_HA: Release = (8, 3);
+/// The content types `vm-vol`, `ct-vol` and `vm-state`.
+pub(super) const VOLUME_TYPES: Release = (9, 3);
 
 /// The release that introduced a parameter; `(0, 0)` if it always existed.
 pub(super) fn introduced_in(parameter: &str) -> Release {

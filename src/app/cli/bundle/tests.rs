@@ -119,7 +119,7 @@ fn observation(moment: Moment) -> Observation {
         name: "secret-storage".into(),
         kind: Some("nfs".into()),
         shared: true,
-        holds_disks: true,
+        content: spot_model::StorageContent::ANY,
         available: true,
         free_bytes: None,
     });
