@@ -12,6 +12,7 @@ use spot_model::{
     Answer, Door, GuestFacts, Here, HostName, LocalVolume, Observation, Question, RunState,
     StampedAnswer, Tier, Vmid, VolumeKind,
 };
+use spot_planner::detect::complete_backup_jobs;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::forecast::for_guest;
 use spot_planner::plan::{Forecast, plan_without_journal};
@@ -91,6 +92,7 @@ impl Home {
         draft.settings.entry("timezone".into()).or_insert(zone.into());
 
         let policy = present.map_or_else(|| draft.policy(), Ok)?;
+        complete_backup_jobs(&mut findings.seen, &setting.ledger, Some(&policy));
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
         let uses = guest_uses(&findings, &policy, &setting.ledger, &zone);
         let was_advised = has_rule_for_tag(&policy, STOP_TAG);

@@ -107,6 +107,15 @@ pub fn complete_standalone(config: &Config, seen: &mut Observation) {
     }
 }
 
+/// Fills in the storage of each backup job that names none. The journal has the defaults of the
+/// hosts that are off.
+pub fn complete_backup_jobs(config: &Config, policy: Option<&Policy>, seen: &mut Observation) {
+    if detect::has_job_without_storage(seen) {
+        let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
+        detect::complete_backup_jobs(seen, &ledger.unwrap_or_default(), policy);
+    }
+}
+
 /// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
 pub fn backend<C: Clock>(
     config: &Config,

@@ -358,6 +358,7 @@ impl<'a> DoctorContext<'a> {
     ) -> anyhow::Result<DoctorContext<'a>> {
         let mut seen = observe_cluster(config, policy).await?;
         connect::complete_standalone(config, &mut seen);
+        connect::complete_backup_jobs(config, policy, &mut seen);
         config.machines.describe(&mut seen);
 
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;

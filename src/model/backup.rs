@@ -41,15 +41,33 @@ pub struct BackupJob {
     /// The job names no mode, so that of each host's [`BackupDefaults`] applies.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_mode: bool,
+    /// The job names neither a storage nor a directory, so `storage` follows from the hosts'
+    /// [`BackupDefaults`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_storage: bool,
 }
 
 /// What a host's `/etc/vzdump.conf` sets for the jobs that do not set it themselves.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct BackupDefaults {
     pub has_script: bool,
     /// The mode is `stop`.
     pub stops_guests: bool,
+    /// `None` if unknown. It is read only while a job depends on it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub target: Option<BackupTarget>,
+}
+
+/// Where PVE writes a backup if neither its job nor `/etc/vzdump.conf` names a place.
+pub const DEFAULT_STORAGE: &str = "local";
+
+/// Where a host writes the backups of a job that names no place.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum BackupTarget {
+    Storage(String),
+    Directory,
 }
 
 impl BackupJob {

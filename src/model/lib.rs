@@ -40,7 +40,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use activity::{GuestActivity, LoadRecord, LoadSample, LoadStretch};
-pub use backup::{BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage};
+pub use backup::{
+    BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
+};
 pub use door::{Door, DoorTarget};
 pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
@@ -573,7 +575,7 @@ impl Observation {
     pub fn backup_defaults(&self) -> impl Iterator<Item = (HostName, BackupDefaults)> {
         self.hosts.keys().filter_map(|host| {
             match self.last_answer(&Question::BackupDefaults(host.clone()))? {
-                Answer::BackupDefaults(defaults) => Some((host.clone(), *defaults)),
+                Answer::BackupDefaults(defaults) => Some((host.clone(), defaults.clone())),
                 _ => None,
             }
         })

@@ -8,6 +8,7 @@
 //! guest appears on its target before its lock is released.
 
 mod arrival;
+mod backup_storages;
 mod backups;
 mod effects;
 mod ending;
@@ -40,6 +41,7 @@ use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, R
 use spot_policy::Policy;
 
 pub use self::arrival::own_outage;
+pub use self::backup_storages::{complete_backup_jobs, has_job_without_storage};
 pub(crate) use self::effects::SAME_OUTAGE_WITHIN;
 pub use self::effects::apply;
 pub use self::hosts::READY_TWICE_APART;

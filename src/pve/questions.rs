@@ -508,6 +508,7 @@ impl<'a> ApiJob<'a> {
                 has_script: job.has_script,
                 stops_guests: job.stops_guests,
                 inherits_mode: job.inherits_mode,
+                inherits_storage: job.inherits_storage,
             })
         };
 

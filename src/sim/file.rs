@@ -181,6 +181,14 @@ pub struct HostFile {
 pub struct VzdumpFile {
     pub mode: BackupMode,
     pub script: Option<String>,
+    pub storage: Option<String>,
+}
+
+impl VzdumpFile {
+    /// The storage of a job that names neither one nor a directory.
+    pub(crate) fn default_storage(&self) -> &str {
+        self.storage.as_deref().unwrap_or("local")
+    }
 }
 
 /// Whether a network card wakes its host, and what `ethtool` shows of that.

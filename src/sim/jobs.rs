@@ -209,7 +209,10 @@ impl World {
     }
 
     fn run_backup_on(&mut self, job: &Job, host: &HostName) {
-        let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
+        let default =
+            job.text("dumpdir").is_none().then(|| self.hosts[host].vzdump.default_storage());
+        let storage =
+            job.text("storage").or(default).and_then(|name| self.storages.get(name)).cloned();
         let mode = job.mode(self.hosts[host].vzdump.mode);
         let guests = self.selected_guests(job, host);
         let guest_count = u32::try_from(guests.len()).expect("a host has few guests");

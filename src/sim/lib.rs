@@ -29,7 +29,7 @@
 //!     cores: 8
 //!     bridges: [vmbr0]             # also `architecture: aarch64`, and `snippets` (hook scripts)
 //!     pci_mappings: { igpu: 7 }    # devices for guests with `hostpci: ["mapping=igpu"]`
-//!     vzdump: { mode: snapshot }   # /etc/vzdump.conf; also `script`
+//!     vzdump: { mode: snapshot }   # /etc/vzdump.conf; also `script` and `storage`
 //!     boot_seconds: 75             # from power to membership
 //!     api_seconds: 10              # from membership to an API that answers
 //!     shutdown_seconds: 40         # from the request to power off, without guests

@@ -301,6 +301,8 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
 
     if let Some(storage) = &job.storage {
         entry["storage"] = names(NameKind::Storage, storage).into();
+    } else {
+        entry["dumpdir"] = "/mnt/backups".into();
     }
     if job.repeats {
         entry["repeat-missed"] = 1.into();

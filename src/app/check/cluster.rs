@@ -139,6 +139,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
     config.machines.describe(&mut seen);
+    connect::complete_backup_jobs(config, Some(policy), &mut seen);
     Ok(ClusterComparison::of(policy, &seen))
 }
 

@@ -34,8 +34,10 @@ impl ChangeDetector<'_> {
     }
 
     fn note_backup_defaults(&mut self) {
-        for (host, defaults) in self.seen.backup_defaults() {
-            if defaults != self.ledger.backups.defaults_of(&host) {
+        for (host, mut defaults) in self.seen.backup_defaults() {
+            let known = self.ledger.backups.defaults_of(&host);
+            defaults.target = defaults.target.or_else(|| known.target.clone());
+            if defaults != known {
                 self.note(Entry::BackupDefaultsSeen { host, defaults });
             }
         }

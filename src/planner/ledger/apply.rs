@@ -250,7 +250,7 @@ impl Ledger {
 
             // Backups.
             Entry::BackupDefaultsSeen { host, defaults } => {
-                self.backups.defaults.insert(host.clone(), *defaults);
+                self.backups.defaults.insert(host.clone(), defaults.clone());
             }
             Entry::BackupJobs { jobs } => self.backups.update_jobs(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {

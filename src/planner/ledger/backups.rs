@@ -86,7 +86,7 @@ impl BackupSlot {
 
 impl Backups {
     pub fn defaults_of(&self, host: &HostName) -> BackupDefaults {
-        self.defaults.get(host).copied().unwrap_or_default()
+        self.defaults.get(host).cloned().unwrap_or_default()
     }
 
     /// Whether `job` runs in mode `stop` on `host`.
@@ -290,6 +290,7 @@ mod tests {
             has_script: false,
             stops_guests: false,
             inherits_mode: false,
+            inherits_storage: false,
             id: id.into(),
             storage: Some(storage.into()),
             schedule: String::new(),

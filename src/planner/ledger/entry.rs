@@ -796,7 +796,7 @@ pub enum Entry {
         host: HostName,
         seconds: u64,
     },
-    /// The mode or the script in a host's `/etc/vzdump.conf` has changed.
+    /// The mode, script or storage in a host's `/etc/vzdump.conf` has changed.
     BackupDefaultsSeen {
         host: HostName,
         defaults: BackupDefaults,

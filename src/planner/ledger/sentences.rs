@@ -252,7 +252,7 @@ impl fmt::Display for Entry {
             }
             Entry::GuestCards { guest, macs, .. } => guests::mac_addresses(*guest, macs),
 
-            Entry::BackupDefaultsSeen { host, defaults } => backups::defaults(host, *defaults),
+            Entry::BackupDefaultsSeen { host, defaults } => backups::defaults(host, defaults),
             Entry::BackupJobs { jobs } => backups::next_runs(jobs),
             Entry::BackupBegan { host, storages, .. } => backups::began(host, storages),
             Entry::BackupOver { host, how, .. } => backups::ended(host, how),

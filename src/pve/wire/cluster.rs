@@ -225,6 +225,7 @@ pub struct BackupEntry {
     pub has_script: bool,
     pub stops_guests: bool,
     pub inherits_mode: bool,
+    pub inherits_storage: bool,
 }
 
 pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
@@ -251,6 +252,8 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         #[serde(default, deserialize_with = "text")]
         vmid: Option<String>,
         #[serde(default, deserialize_with = "text")]
+        dumpdir: Option<String>,
+        #[serde(default, deserialize_with = "text")]
         exclude: Option<String>,
         #[serde(default, deserialize_with = "text")]
         pool: Option<String>,
@@ -270,6 +273,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         Ok(BackupEntry {
             whose: whose(&entry),
             id: entry.id.ok_or("a backup job without an id")?,
+            inherits_storage: entry.storage.is_none() && entry.dumpdir.is_none(),
             storage: entry.storage,
             schedule: entry.schedule,
             node: entry.node.filter(|node| !node.is_empty()),

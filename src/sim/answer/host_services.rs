@@ -240,13 +240,14 @@ pub(super) fn pci_mappings(context: &RequestContext) -> Answer {
 
 /// `/etc/vzdump.conf` of the executing host. Its script is shown only with `Sys.Audit`.
 pub(super) fn backup_defaults(context: &RequestContext) -> Answer {
-    let storage = context.params.get("storage").map_or("local", String::as_str);
+    let host = &context.world.hosts[&context.executing_host];
+    let storage =
+        context.params.get("storage").map_or(host.vzdump.default_storage(), String::as_str);
     context.require_privilege(&format!("/storage/{storage}"), "Datastore.Audit")?;
     if !context.world.storages.contains_key(storage) {
         return Err(failed(format!("storage '{storage}' does not exist")));
     }
 
-    let host = &context.world.hosts[&context.executing_host];
     let mut defaults = json!({ "mode": host.vzdump.mode, "storage": storage });
     if let Some(script) = &host.vzdump.script
         && context.has_privilege(&format!("/nodes/{}", host.node), "Sys.Audit")

@@ -183,6 +183,7 @@ fn journal(at: Timestamp) -> Vec<Entry> {
                 has_script: false,
                 stops_guests: false,
                 inherits_mode: false,
+                inherits_storage: false,
                 id: "backup-hunter2".into(),
                 storage: Some("secret-storage".into()),
                 schedule: "sat 02:30".into(),

@@ -2,18 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{BackupDefaults, BackupJob, HostName, Vmid};
+use spot_model::{BackupDefaults, BackupJob, BackupTarget, HostName, Vmid};
 
 use crate::ledger::backup_results::JobResult;
 
-pub(super) fn defaults(host: &HostName, defaults: BackupDefaults) -> String {
+pub(super) fn defaults(host: &HostName, defaults: &BackupDefaults) -> String {
     let settings = match (defaults.stops_guests, defaults.has_script) {
         (true, true) => "mode stop and a hook script",
         (true, false) => "mode stop",
         (false, true) => "a hook script",
         (false, false) => "neither mode stop nor a hook script",
     };
-    format!("/etc/vzdump.conf of {host} sets {settings}")
+    let target = match &defaults.target {
+        Some(BackupTarget::Storage(name)) => format!("; backups go to {name} by default"),
+        Some(BackupTarget::Directory) => "; backups go to a directory by default".to_owned(),
+        None => String::new(),
+    };
+    format!("/etc/vzdump.conf of {host} sets {settings}{target}")
 }
 
 /// The next run of each job that has one.

@@ -594,6 +594,7 @@ policies:
             has_script: false,
             stops_guests: false,
             inherits_mode: false,
+            inherits_storage: false,
         };
         let night = at("02:00");
 

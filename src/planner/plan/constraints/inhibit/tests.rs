@@ -86,6 +86,7 @@ fn due(guest: u32, storage: &str) -> Answer {
         has_script: false,
         stops_guests: false,
         inherits_mode: false,
+        inherits_storage: false,
         id: "nightly".into(),
         storage: Some(storage.into()),
         schedule: "20:20".into(),
