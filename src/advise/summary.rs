@@ -44,7 +44,7 @@ pub struct AdviceSummary {
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct HostSummary {
     pub name: HostName,
-    /// Its votes can be missed, and no guest keeps it on.
+    /// Its votes can be missed, and neither a guest nor Ceph keeps it on.
     pub can_sleep: bool,
     /// `off from 01:00 to 07:00`
     pub hours: String,
@@ -120,6 +120,13 @@ impl AdviceSummary {
             .iter()
             .filter(|guest| guest.fate == GuestFate::KeepsHostOn)
             .map(|guest| &guest.host)
+            .chain(
+                advice
+                    .votes
+                    .may_sleep
+                    .iter()
+                    .filter(|host| advice.ceph_obstacle(home, host).is_some()),
+            )
             .collect();
         summariser.hours = hours_of_sleepers(home, advice, &kept_on);
         let replications = replication_conflicts(home, advice, &kept_on);
@@ -228,7 +235,8 @@ impl Summariser<'_> {
             self.advice.guest(guest.vmid).is_some_and(|guest| self.stays_for_vote(guest))
         });
         let holders = list(holders.map(|guest| &guest.label));
-        let can_sleep = self.hours.contains_key(host) && holders.is_empty();
+        let stays_for_ceph = self.advice.ceph_obstacle(self.home, host).is_some();
+        let can_sleep = self.hours.contains_key(host) && holders.is_empty() && !stays_for_ceph;
 
         let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
             None if self.home.sleepers().contains(&host) => (
@@ -237,6 +245,9 @@ impl Summariser<'_> {
                 true,
             ),
             None => ("always on".to_owned(), "Always on.".to_owned(), false),
+            Some(_) if stays_for_ceph => {
+                ("kept on by Ceph".to_owned(), "Stays on for Ceph.".to_owned(), false)
+            }
             Some(week) if !can_sleep && is_only_for_vote => {
                 (format!("kept on by {holders}"), week.sentence_of_constant_voter(), true)
             }
@@ -398,6 +409,10 @@ impl Summariser<'_> {
         let mut options = Vec::new();
 
         for host in &self.advice.votes.may_sleep {
+            if let Some(block) = self.advice.ceph_obstacle(self.home, host) {
+                found.push(format!("{}. To let {host} sleep, {}.", block.sentence, block.remedy));
+            }
+
             let holders: Vec<_> = guests
                 .iter()
                 .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn)

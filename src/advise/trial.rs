@@ -157,6 +157,7 @@ impl Trial {
         for guest in items_of(&mut world, "guests") {
             add_habits(guest, home, &policy, from);
         }
+        assume_about_ceph(&mut world, &advice.policy, &mut assumed);
         add_storage_servers(&mut world, home, advice);
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
@@ -270,6 +271,10 @@ impl PlayedWeek {
     /// cluster.
     pub fn name_real_obstacles(&mut self, home: &Home, advice: &WholeAdvice) {
         for host in &mut self.hosts {
+            if let Some(block) = advice.ceph_obstacle(home, &host.name) {
+                host.blocked_by = Some(block.sentence);
+            }
+
             let guest = advice.guests.iter().find(|guest| Some(guest.vmid) == host.blocking_guest);
             if let Some((guest, why)) =
                 guest.and_then(|guest| Some((guest.vmid, guest.why.as_ref()?)))
@@ -296,6 +301,22 @@ fn hours(length: Duration) -> f64 {
 /// The items of the list `key` in a world file; none if it has no such list.
 fn items_of<'a>(world: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut Value> {
     world[key].as_array_mut().into_iter().flatten()
+}
+
+/// No hook runs in the trial, so a Ceph host with a `before_off` has the flag `noout` throughout.
+fn assume_about_ceph(world: &mut Value, policy: &Policy, assumed: &mut Vec<String>) {
+    if world.get("ceph_pool").is_some() {
+        assumed.push("Ceph lets at most one host with OSDs be off at a time.".to_owned());
+    }
+
+    for (name, _) in policy.hosts().iter().filter(|(_, host)| !host.before_off.is_empty()) {
+        if let Some(host) = items_of(world, "hosts").find(|host| host["name"] == name.as_str())
+            && host.get("noout") == Some(&Value::Bool(false))
+        {
+            host["noout"] = true.into();
+            assumed.push(format!("A hook of {name} sets Ceph's flag `noout`."));
+        }
+    }
 }
 
 /// Tells the copy which guests serve its storages, and which hosts still mount them.

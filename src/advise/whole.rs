@@ -1,6 +1,8 @@
 //! The whole advice for a home and the owner's answers, step by step.
 
 use spot_model::{HostName, Vmid};
+use spot_planner::plan::{CephOutlook, ceph_outlook};
+use spot_planner::reasons::Blocked;
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
 use spot_policy::Policy;
@@ -127,6 +129,14 @@ impl WholeAdvice {
         self.guests
             .iter()
             .any(|guest| guest.is_open && guest.chosen == guest.present && !guest.is_confirmed)
+    }
+
+    /// Why Ceph keeps `host` on until the owner changes something, if it does.
+    pub(super) fn ceph_obstacle(&self, home: &Home, host: &HostName) -> Option<Blocked> {
+        match ceph_outlook(&self.policy, &home.findings.seen, host)? {
+            CephOutlook::KeepsOn(block) => Some(block),
+            CephOutlook::Spares | CephOutlook::NeedsForNow(_) => None,
+        }
     }
 
     /// Which guest needs which under the advised policy, as the service judges it.

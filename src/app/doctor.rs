@@ -9,6 +9,7 @@ mod apis;
 mod backups;
 mod busy_checks;
 pub mod candidates;
+mod ceph;
 mod door_addresses;
 mod firewall;
 mod guest_use;
@@ -323,6 +324,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     let unreachable = sender::sender(&doctor, &mut findings).await?;
     waking::waking(&doctor, &mut findings).await;
     upkeep::upkeep(&doctor, &mut findings).await?;
+    ceph::ceph(&doctor, &mut findings);
     machines::machines(&doctor, &mut findings).await?;
     busy_checks::busy_checks(&doctor, &mut findings).await;
     hooks::hooks(&doctor, &mut findings).await;
@@ -513,6 +515,7 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
     let mut further = needs::questions(policy, &seen);
     further.extend(state_storage::questions(policy, &seen));
     further.extend(seen.members().into_iter().map(Question::BackupDefaults));
+    further.extend(ceph::questions(policy, &seen));
     further.sort();
     further.dedup();
     if further.is_empty() {

@@ -1,6 +1,7 @@
 //! Why a wanted action is blocked, and the remedy. Each submodule has the rows of one subject.
 
 mod backups;
+mod ceph;
 mod doors;
 mod guests;
 mod hosts;
@@ -17,6 +18,7 @@ use super::Row;
 
 const SUBJECTS: &[&[Row]] = &[
     backups::ROWS,
+    ceph::ROWS,
     doors::ROWS,
     guests::ROWS,
     hosts::ROWS,

@@ -13,6 +13,7 @@ codes! {
         BackupJudged "backup_judged"
         BackupOver "backup_over"
         Begun "begun"
+        CephSeen "ceph_seen"
         ConfigVersion "config_version"
         DeviceSeen "device_seen"
         DoorQuiet "door_quiet"
@@ -124,6 +125,7 @@ impl EntryKind {
         ConfigVersion,
         VotesSeen,
         DeviceSeen,
+        CephSeen,
         BackupDefaultsSeen,
         BackupJobs,
         BackupJudged,

@@ -53,6 +53,8 @@ impl BlockCode {
             ConfigRose | PlugOff => urgent(Hosts, AT_ONCE).fault(Always),
             HostLost => urgent(Hosts, CONFIRMATION_DELAY).until(HostBack).fault(Always),
             OutageHeld => urgent(Hosts, CONFIRMATION_DELAY),
+            CephTrouble => warning(Hosts, AT_ONCE),
+            CephUnread => warning(Service, REBOOT_GRACE).with(&[FullDelay]),
             CertificateEnds | ScrubOverdue => warning(Hosts, CONFIRMATION_DELAY),
             DrainedLong => warning(Hosts, AT_ONCE).with(&[LoggedOnce]),
             HookFailed => {
@@ -158,7 +160,7 @@ impl BlockCode {
             GuestCopy | HostFrozen | HostMissing | OffWhileEmptied => SILENT,
             MinOff | NotSilentYet | Quiet => SILENT.with(&[IntendedOff]),
             MinOn => SILENT.with(&[IntendedWait]),
-            ZfsScan => SILENT.with(&[KeepsOn, IntendedWait]),
+            CephRecovery | ZfsScan => SILENT.with(&[KeepsOn, IntendedWait]),
 
             // A refusal of the safety check, or a code from another version of `spot`.
             Other(_) => MINOR,
@@ -180,6 +182,7 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated | BackupStopsGuest => Subject::AnyName,
+            CephRecovery | CephTrouble | CephUnread => Subject::HostOrGuest,
             BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain | RebootLoop => {
                 Subject::HostOrGuest
             }

@@ -89,6 +89,12 @@ pub const ROWS: &[Row] = &[
     ("came_back", "it came up again right after its power-off", "[spot down {host}]"),
     ("guest_by_hand", "guest {guest} was started manually", "[spot down {host}]"),
     (
+        "ceph_rescue",
+        "Ceph needs it, because {why}",
+        "look for a failed disk or host with `ceph health detail`",
+    ),
+    ("ceph_rescue/again", "Ceph has needed it twice within a day", ""),
+    (
         "rescue",
         "the cluster needs its votes",
         "wake another host that has votes; spot quorum lists them",

@@ -1,5 +1,5 @@
 //! Types for services that may need a host without any guest on it: replication, the HA manager,
-//! Ceph, storages that other hosts mount.
+//! storages that other hosts mount.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -157,26 +157,6 @@ impl HaStatus {
     /// has left, even a stopped or disabled one.
     pub fn armed(&self, host: &HostName) -> bool {
         self.agents.get(host).is_some_and(|state| state == "active" || state == "lost_agent_lock")
-    }
-}
-
-/// Ceph's daemons on one host; empty if Ceph is not in use.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ObservedCeph {
-    /// `mon.host3`, `osd.2`, `mds.host3`, `mgr.host3`.
-    pub daemons: Vec<String>,
-    /// Without this flag Ceph copies a missing disk's data elsewhere after a while.
-    pub noout: bool,
-    /// The first daemon that Ceph does not consider safe to stop, and its reason.
-    pub needed: Option<(String, String)>,
-}
-
-impl ObservedCeph {
-    /// Whether the flag `noout` has to be set before the host goes off. Metadata servers and
-    /// managers keep no data of their own.
-    pub fn misses_noout(&self) -> bool {
-        let keeps_data = |name: &String| name.starts_with("mon.") || name.starts_with("osd.");
-        !self.noout && self.daemons.iter().any(keeps_data)
     }
 }
 

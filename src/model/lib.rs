@@ -9,6 +9,7 @@
 mod activity;
 pub mod backup;
 pub mod calendar_event;
+pub mod ceph;
 pub mod door;
 mod equipment;
 pub mod guest;
@@ -43,6 +44,7 @@ pub use activity::{GuestActivity, LoadRecord, LoadSample, LoadStretch};
 pub use backup::{
     BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
 };
+pub use ceph::{CephLayout, CephPool, CephReading, CephStatus, ObservedCeph};
 pub use door::{Door, DoorTarget};
 pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
@@ -55,8 +57,7 @@ pub use host::{
     Cpu, HostName, Mac, Memory, ObservedHost, Readiness, ReportedStatus, Tier, WolTarget,
 };
 pub use host_services::{
-    HaMoveBack, HaPlacement, HaStatus, ObservedCeph, ObservedReplication, Replications,
-    StorageConfig,
+    HaMoveBack, HaPlacement, HaStatus, ObservedReplication, Replications, StorageConfig,
 };
 pub use hours::Hours;
 use jiff::{SignedDuration, Timestamp};
@@ -213,6 +214,10 @@ pub enum Question {
     HaStatus,
     /// Ceph's daemons on a host, and whether Ceph can do without them.
     Ceph(HostName),
+    /// The hosts that have a monitor or OSDs.
+    CephLayout,
+    /// The state of Ceph as a whole. It is read once a minute, however often it is asked for.
+    CephStatus,
     /// The machine versions that the host's QEMU can run.
     QemuMachines(HostName),
     /// The host's ZFS pools, each with its latest scrub or resilver.
@@ -262,7 +267,9 @@ pub enum Answer {
     Guest(CowArc<GuestFacts>),
     Replications(Replications),
     HaStatus(Box<HaStatus>),
-    Ceph(ObservedCeph),
+    Ceph(Box<ObservedCeph>),
+    CephLayout(CephLayout),
+    CephStatus(CephReading),
     QemuMachines(BTreeSet<String>),
     Pools(upkeep::ObservedPools),
     Certificates {
@@ -579,6 +586,14 @@ impl Observation {
                 _ => None,
             }
         })
+    }
+
+    /// What was last read about Ceph on `host`, whatever its age.
+    pub fn ceph(&self, host: &HostName) -> Option<&ObservedCeph> {
+        match self.last_answer(&Question::Ceph(host.clone()))? {
+            Answer::Ceph(ceph) => Some(ceph),
+            _ => None,
+        }
     }
 
     /// The last known rights of the API token, whatever their age.

@@ -10,6 +10,7 @@
 mod arrival;
 mod backup_storages;
 mod backups;
+pub(crate) mod ceph;
 mod effects;
 mod ending;
 mod guest_requests;
@@ -117,6 +118,7 @@ pub fn changes(
         knock::learned(facts),
         pci_mappings::learned(facts),
         state_storage::learned(facts),
+        ceph::changes(facts),
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),

@@ -10,6 +10,7 @@
 mod apply;
 pub mod backup_results;
 pub mod backups;
+mod ceph;
 mod claims;
 mod clock_correction;
 mod conditions;
@@ -60,6 +61,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 pub use backups::{Backups, RunningBackup};
+pub use ceph::{CephChange, CephRecord, CephRescue, CephSymptom, CephTrouble};
 pub use claims::LeaseTally;
 pub use clock_correction::ClockCorrection;
 pub use conditions::{ConditionRecord, Conditions};
@@ -180,6 +182,8 @@ pub struct Ledger {
     #[serde(default, skip_serializing_if = "DoorClients::is_empty")]
     pub door_clients: DoorClients,
     pub conditions: Conditions,
+    #[serde(skip_serializing_if = "CephRecord::is_empty")]
+    pub ceph: CephRecord,
     #[serde(skip_serializing_if = "Uses::is_empty")]
     pub uses: Uses,
     #[serde(skip_serializing_if = "CutPlugs::is_empty")]

@@ -21,6 +21,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+pub use constraints::inhibit::ceph::{CephOutlook, ceph_outlook};
 pub use constraints::needs::fault_of_needs;
 use constraints::{copies, harm, rights, target};
 use context::PlanDraft;
@@ -306,6 +307,7 @@ fn report_in_every_turn(
         reports::missed_backups::leased_for_backups(ctx, vote_outlook);
     findings.extend(warnings::backup_wakes(ctx));
     findings.extend(reports::watchdog::report(ctx));
+    findings.extend(reports::ceph::watch(ctx));
 
     plan.carried_over.coming_sleeps =
         hosts::coming_sleeps::report(ctx, vote_outlook, &before.coming_sleeps);

@@ -10,6 +10,7 @@ pub mod backup_needs;
 pub mod backup_resume;
 mod blocked;
 pub(crate) mod booking;
+pub(crate) mod ceph;
 pub mod cheapest;
 pub mod cost;
 pub mod dependencies;
@@ -81,6 +82,7 @@ const SOURCES: &[Reasons] = &[
     booking::reasons,
     in_use::reasons,
     upkeep::reasons,
+    ceph::reasons,
 ];
 
 /// The desired state of every host in the policy or in the cluster, the announced end of each

@@ -12,7 +12,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
-use spot_model::{BackupDefaults, DeviceLink, HostName, Mac, StorageContent, rights};
+use spot_model::{
+    BackupDefaults, CephPool, CephStatus, DeviceLink, HostName, Mac, StorageContent, rights,
+};
 
 use super::wire;
 
@@ -25,6 +27,8 @@ const BEFORE_REQUEST_LIMIT: Duration = Duration::from_secs(2);
 const LOG_LINES: usize = 60;
 /// `GET /nodes/{n}/storage` probes every storage; a storage server that is off slows it down.
 pub const STORAGE_LIMIT: Duration = Duration::from_secs(25);
+/// PVE gives up on Ceph after 5 s, and says so. A Ceph that is merely slow is no timeout.
+const CEPH_LIMIT: Duration = Duration::from_secs(10);
 /// A report takes 6 to 11 s on real servers, and longer when a storage hangs.
 pub const REPORT_LIMIT: Duration = Duration::from_secs(45);
 /// For a request that changes something; without a reply by then its outcome is ambiguous.
@@ -73,6 +77,15 @@ impl ReadError {
             ReadError::Refused { status, .. } => matches!(status, 500 | 595..=599),
             ReadError::Untrusted(_) | ReadError::Unreadable(_) => false,
         }
+    }
+
+    /// Whether a request about Ceph has failed because the host has none. Only these texts say so
+    /// (`pve-manager`, `Ceph/Tools.pm`), or a version of PVE that lacks the call.
+    pub(crate) fn says_no_ceph(&self) -> bool {
+        let ReadError::Refused { status, sentence } = self else { return false };
+        let is_missing =
+            sentence.contains("binary not installed") || sentence.contains("not initialized");
+        *status == 501 || (*status == 500 && is_missing)
     }
 }
 
@@ -501,15 +514,7 @@ impl Client {
         let path = format!("/nodes/{node}/ceph/mon");
         match self.get(to, path, &[], READ_LIMIT, wire::ceph_monitors).await {
             Ok(monitors) => Ok(Some(monitors)),
-            // A PVE version without the call has no Ceph. Otherwise only this text says that Ceph
-            // is not installed (`pve-manager`, `Ceph/Tools.pm`).
-            Err(ReadError::Refused { status: 501, .. }) => Ok(None),
-            Err(ReadError::Refused { status: 500, sentence })
-                if sentence.contains("binary not installed")
-                    || sentence.contains("not initialized") =>
-            {
-                Ok(None)
-            }
+            Err(error) if error.says_no_ceph() => Ok(None),
             Err(error) => Err(error),
         }
     }
@@ -525,9 +530,21 @@ impl Client {
             .await
     }
 
-    pub async fn ceph_disks(&self, to: &HostName, node: &str) -> Result<Vec<u64>, ReadError> {
+    pub async fn ceph_disks(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> Result<Vec<wire::CephDaemon>, ReadError> {
         let path = format!("/nodes/{node}/ceph/osd");
-        self.get(to, path, &[], READ_LIMIT, |body| wire::ceph_disks(body, node)).await
+        self.get(to, path, &[], READ_LIMIT, wire::ceph_disks).await
+    }
+
+    pub async fn ceph_pools(&self, to: &HostName, node: &str) -> Result<Vec<CephPool>, ReadError> {
+        self.get(to, format!("/nodes/{node}/ceph/pool"), &[], CEPH_LIMIT, wire::ceph_pools).await
+    }
+
+    pub async fn ceph_status(&self, to: &HostName) -> Result<CephStatus, ReadError> {
+        self.get(to, "/cluster/ceph/status".into(), &[], CEPH_LIMIT, wire::ceph_status).await
     }
 
     pub async fn ceph_noout(&self, to: &HostName) -> Result<bool, ReadError> {

@@ -95,6 +95,8 @@ const MAX_UNSHOWN_POLL_AGE: Duration = Duration::from_secs(15);
 const MAX_SHOWN_POLL_AGE: Duration = Duration::from_secs(1);
 /// How often the state of a running task is read between turns: as often as PVE's own page does.
 const TASK_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often the status of Ceph is read while it is asked for.
+const CEPH_STATUS_READ_EVERY: Duration = Duration::from_secs(60);
 /// Older answers are dropped.
 const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 /// Guest configurations seldom change. Keeping them for up to a day saves requests when `spot`
@@ -185,6 +187,8 @@ struct ResultCache {
     /// A member whose API failed the short check of the basic poll. It is then asked for its
     /// membership, with the usual time limit.
     doubtful_api: Option<HostName>,
+    /// The host that last reported Ceph's status.
+    ceph_entry: Option<HostName>,
     /// Since when nothing has answered at the address of a standalone host.
     silent_since: Option<Moment>,
     /// From the last poll that saw them: nodes listed in corosync.conf, and members online.
@@ -242,6 +246,7 @@ impl ResultCache {
                     | Question::BackupDefaults(_)
                     | Question::Storages
                     | Question::HaStatus
+                    | Question::CephLayout
                     | Question::QemuMachines(_)
                     | Question::Pools(_)
                     | Question::Certificates(_)
@@ -376,7 +381,12 @@ impl PveBackend {
         {
             let mut cache = self.context.cache.borrow_mut();
             let answered = !is_quick(question) && cache.unshown.contains(question);
-            if answered || !cache.pending.insert(question.clone()) {
+            let is_recent = |known: &StampedAnswer| {
+                self.clock.now().since(known.asked) < CEPH_STATUS_READ_EVERY
+            };
+            let is_too_soon = *question == Question::CephStatus
+                && cache.answers.get(question).is_some_and(is_recent);
+            if answered || is_too_soon || !cache.pending.insert(question.clone()) {
                 return;
             }
         }

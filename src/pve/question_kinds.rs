@@ -5,7 +5,10 @@ use spot_model::{ObservationPart, Question};
 
 /// Whether the answer ends a caller's wait for the next turn.
 pub fn wakes_caller(question: &Question) -> bool {
-    !matches!(question, Question::Up(_) | Question::TaskProgress(_))
+    !matches!(
+        question,
+        Question::Up(_) | Question::TaskProgress(_) | Question::CephLayout | Question::CephStatus
+    )
 }
 
 /// Whether the observation that asks waits for the answer; other answers appear in a later one.
@@ -13,7 +16,7 @@ pub fn is_quick(question: &Question) -> bool {
     match question {
         Question::Evidence(_) | Question::ReportedGuests(_) => false,
         // Ceph's commands take seconds each.
-        Question::Ceph(_) => false,
+        Question::Ceph(_) | Question::CephLayout | Question::CephStatus => false,
         // A host that is off answers only by a timeout of several seconds.
         Question::Up(_) => false,
         // Only displayed: no turn waits for it, and a missing value is no gap.
@@ -52,6 +55,8 @@ pub fn is_quick(question: &Question) -> bool {
 pub fn needs_cluster_poll(question: &Question, is_cluster_known: bool) -> bool {
     match question {
         Question::Guest(_) | Question::Replications => true,
+        // A request to a host that has just gone off might wake it.
+        Question::CephLayout | Question::CephStatus => true,
         Question::Permissions
         | Question::ConfiguredVotes
         | Question::BackupJobs
@@ -67,6 +72,7 @@ pub fn is_retried(question: &Question) -> bool {
     match question {
         Question::Up(_)
         | Question::LiveQuorum
+        | Question::CephStatus
         | Question::Readiness(_)
         | Question::Task(_)
         | Question::TaskReason(_)
@@ -86,6 +92,7 @@ pub fn is_retried(question: &Question) -> bool {
         | Question::Replications
         | Question::HaStatus
         | Question::Ceph(_)
+        | Question::CephLayout
         | Question::Pools(_)
         | Question::Certificates(_)
         | Question::QemuMachines(_)
@@ -119,6 +126,8 @@ pub fn name(question: &Question) -> String {
         Question::Replications => "replication jobs".into(),
         Question::HaStatus => "the HA manager's status".into(),
         Question::Ceph(host) => format!("Ceph on {host}"),
+        Question::CephLayout => "the hosts of Ceph".into(),
+        Question::CephStatus => "the status of Ceph".into(),
         Question::Pools(host) => format!("ZFS pools of {host}"),
         Question::Certificates(host) => format!("certificates of {host}"),
         Question::QemuMachines(host) => format!("machine versions of {host}"),

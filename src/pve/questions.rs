@@ -180,7 +180,9 @@ impl<'a> ApiJob<'a> {
             Question::WakeAddress(host) => self.wake_address(host).await,
             Question::Guest(guest) => self.guest(*guest).await,
             Question::Replications => self.replications().await,
-            Question::Ceph(host) => self.ceph(host).await,
+            Question::Ceph(host) => self.ceph(host).await.map(Box::new).map(Answer::Ceph),
+            Question::CephLayout => self.ceph_layout().await,
+            Question::CephStatus => self.ceph_status().await.map(Answer::CephStatus),
             Question::Pools(host) => {
                 upkeep::pools(self, host).await.map(Answer::Pools).map_err(String::from)
             }

@@ -6,6 +6,7 @@
 //! their absence is an error, never a default. The common parts are here; the modules below are
 //! grouped by subject.
 
+mod ceph;
 mod cluster;
 mod guest;
 mod host;
@@ -21,6 +22,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::marker::PhantomData;
 
+pub use ceph::{
+    CephDaemon, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_pools, ceph_safety,
+    ceph_status,
+};
 pub use cluster::{
     BackupEntry, ClusterStatus, HaAffinity, HaResource, HighAvailability, NodeMember, StorageEntry,
     backup_jobs, cluster_status, config_version, configured_votes, device_link, ha_groups,
@@ -32,9 +37,8 @@ pub use guest::{
     precondition, replications,
 };
 pub use host::{
-    CephDaemon, NodeStatus, WakeProperty, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout,
-    ceph_safety, node_status, node_time, service_runs, storages_missing, takes_connections,
-    volumes, wake_address, wake_property,
+    NodeStatus, WakeProperty, node_status, node_time, service_runs, storages_missing,
+    takes_connections, volumes, wake_address, wake_property,
 };
 pub use mapping::pci_mappings;
 pub use qemu::{qemu_machines, running_machine};

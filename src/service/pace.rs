@@ -100,6 +100,8 @@ impl<S: Backend> Service<S> {
             Question::Task(_)
             | Question::TaskProgress(_)
             | Question::Power(_)
+            | Question::CephLayout
+            | Question::CephStatus
             | Question::BackupDefaults(_) => true,
             _ => false,
         }

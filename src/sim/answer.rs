@@ -9,6 +9,7 @@
 //! `guest` for the calls on one guest, `migration` for moving it, `ha` for `/cluster/ha`, `tasks`
 //! for the tasks of a host, `report` for the text of `/nodes/{n}/report`.
 
+mod ceph;
 mod cluster;
 mod firewall;
 mod guest;

@@ -130,8 +130,21 @@ impl World {
             // A host of the cluster allows it already.
             Event::AllowShutdown(_) => {}
             Event::Reschedule { job, to } => self.reschedule_backup(job, to),
-            Event::Noout(set) => self.noout = *set,
-            Event::CephNeeded(needed) => self.ceph_needed = *needed,
+            Event::Noout(set) => self.ceph.noout = *set,
+            Event::NooutFor(host) => {
+                self.ceph.noout_for.insert(host.clone());
+            }
+            Event::CephNeeded(needed) => self.ceph.needs_all = *needed,
+            Event::CephRecovers(recovers) => self.ceph.is_recovering = *recovers,
+            Event::CephTimesOut(times_out) => self.ceph.times_out = *times_out,
+            Event::OsdFails(host) => {
+                self.ceph.failed_disks.insert(host.clone());
+                self.log_event(host.as_str(), "one of its OSDs has failed");
+            }
+            Event::OsdWorks(host) => {
+                self.ceph.failed_disks.remove(host);
+                self.log_event(host.as_str(), "its OSDs work again");
+            }
             Event::DisableStorage { storage, disabled } => {
                 if let Some(storage) = self.storages.get_mut(storage) {
                     storage.file.disabled = *disabled;

@@ -72,6 +72,12 @@ pub struct WorldFile {
     /// Ceph's flag `noout`.
     #[serde(default)]
     pub noout: bool,
+    /// By default size 3 and `min_size` 2, if at least three hosts have OSDs.
+    #[serde(default)]
+    pub ceph_pool: Option<CephPoolFile>,
+    /// Ceph considers none of its daemons safe to stop.
+    #[serde(default)]
+    pub ceph_needed: bool,
     /// The time zone of the hosts, which backup schedules use; UTC by default.
     #[serde(default)]
     pub timezone: Option<String>,
@@ -164,6 +170,9 @@ pub struct HostFile {
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     #[serde(default)]
     pub ceph: Vec<String>,
+    /// Ceph's flag `noout` for this host alone.
+    #[serde(default)]
+    pub noout: bool,
     /// PVE's `wakeonlan` property; by default the MAC address, `""` for none.
     #[serde(default)]
     pub wakeonlan: Option<String>,
@@ -173,6 +182,14 @@ pub struct HostFile {
     /// The host is behind a switched plug with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
+}
+
+/// How many copies Ceph keeps, and how many it needs to serve reads and writes.
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CephPoolFile {
+    pub size: usize,
+    pub min_size: usize,
 }
 
 /// A host's `/etc/vzdump.conf`.

@@ -59,11 +59,11 @@ impl World {
 
         let history = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
-        let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
+        let settings = (&self.storages, &self.tokens, &self.in_maintenance);
         let others = (
             &self.devices,
             &self.replicating,
-            self.ceph_needed,
+            &self.ceph,
             &self.interfaces_down,
             settings,
             faults,

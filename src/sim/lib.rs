@@ -86,6 +86,7 @@
 
 pub mod answer;
 mod cached_quorum;
+mod ceph;
 mod circles;
 pub mod clock;
 mod devices;

@@ -303,6 +303,15 @@ pub enum Event {
     Noout(bool),
     /// Ceph considers none of its daemons safe to stop.
     CephNeeded(bool),
+    /// `ceph osd set-group noout HOST`
+    NooutFor(HostName),
+    /// Placement groups are recovering.
+    CephRecovers(bool),
+    /// Requests to Ceph time out, while PVE responds.
+    CephTimesOut(bool),
+    /// One OSD of the host fails.
+    OsdFails(HostName),
+    OsdWorks(HostName),
     /// `pvesm set NAME --disable`.
     DisableStorage {
         storage: String,
@@ -580,6 +589,9 @@ impl Event {
             | Event::BootTwice(host)
             | Event::ComesBack(host)
             | Event::KeepsUptime(host)
+            | Event::NooutFor(host)
+            | Event::OsdFails(host)
+            | Event::OsdWorks(host)
             | Event::FiguresFreeze { host, .. }
             | Event::Migrate { to: host, .. }
             | Event::BootSlow { host, .. }
@@ -625,6 +637,8 @@ impl Event {
             | Event::Configure { .. }
             | Event::Noout(_)
             | Event::CephNeeded(_)
+            | Event::CephRecovers(_)
+            | Event::CephTimesOut(_)
             | Event::DisableStorage { .. }
             | Event::Reschedule { .. }
             | Event::Hide(_)

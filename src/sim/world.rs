@@ -16,6 +16,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
+use super::ceph::Ceph;
 use super::circles::Circles;
 use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
@@ -73,11 +74,9 @@ pub struct World {
     pub(crate) in_maintenance: BTreeSet<HostName>,
     /// Hosts that the HA manager considers offline, and until when.
     pub(crate) ha_blind: BTreeMap<HostName, Timestamp>,
-    pub(crate) noout: bool,
+    pub(crate) ceph: Ceph,
     /// What PVE answers about its firewall, by path.
     pub(crate) firewall: BTreeMap<String, serde_json::Value>,
-    /// Ceph considers none of its daemons safe to stop.
-    pub(crate) ceph_needed: bool,
     /// The interfaces of the machine of `spot` through which no wake-up packet can leave.
     pub(crate) interfaces_down: BTreeSet<String>,
     pub(crate) answer_faults: Vec<AnswerFault>,
@@ -213,6 +212,7 @@ impl World {
             .map(|(host, number)| (host.name.clone(), Host::new(host, number)))
             .collect();
         let hardware = computed_quorum(&file, &hosts);
+        let ceph = Ceph::new(&file);
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
         let history = Duration::from_hours(24 * u64::from(file.history_days));
@@ -243,9 +243,8 @@ impl World {
             ha_disarmed: file.ha_disarmed,
             in_maintenance: BTreeSet::new(),
             ha_blind: BTreeMap::new(),
-            noout: file.noout,
+            ceph,
             firewall: file.firewall,
-            ceph_needed: false,
             interfaces_down: BTreeSet::new(),
             answer_faults: Vec::new(),
             task_faults: Vec::new(),

@@ -4,6 +4,7 @@
 //! each guest what decides whether it can move. Every name goes through the caller's [`Names`],
 //! which can replace it, and other texts are taken only in forms that cannot hold a secret.
 
+mod ceph;
 mod guests;
 mod names;
 
@@ -51,7 +52,14 @@ pub fn questions(seen: &Observation) -> Vec<Question> {
         .take(GUESTS_AT_MOST)
         .map(|(vmid, _)| Question::Guest(*vmid));
     let ha = seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus);
-    seen.members().into_iter().map(Question::Readiness).chain(guests).chain(ha).collect()
+    let ceph = seen.members().into_iter().map(Question::Ceph);
+    seen.members()
+        .into_iter()
+        .map(Question::Readiness)
+        .chain(guests)
+        .chain(ha)
+        .chain(ceph)
+        .collect()
 }
 
 /// The copy, in the format of a world file.
@@ -81,6 +89,7 @@ pub fn world(original: &Original<'_>, names: &mut Names<'_>) -> Value {
         "backups": backups,
     });
 
+    ceph::add_pool(&mut world, seen);
     if let Some(policy) = policy {
         add_machines_and_ways(&mut world, original, policy, names);
     }
@@ -162,6 +171,7 @@ fn host(
         host["vzdump"]["script"] = "/usr/local/bin/hook".into();
     }
 
+    ceph::add_daemons(&mut host, seen, name);
     add_equipment(&mut host, original, name, names);
     add_pci_mappings(&mut host, original, name, names);
     host

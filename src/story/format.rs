@@ -55,6 +55,7 @@ const WORLD_KEYS: &[(&str, Option<&str>)] = &[
     ("tokens", Some("id")),
     ("shutdown_policy", None),
     ("noout", None),
+    ("ceph_pool", None),
     ("wait_for_all", None),
     ("link_megabytes_per_second", None),
 ];

@@ -198,5 +198,7 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::Replicate { .. }
             | Event::Task { .. }
             | Event::Noout(_)
+            | Event::NooutFor(_)
+            | Event::CephRecovers(_)
     )
 }

@@ -58,7 +58,9 @@ pub fn body(bytes: &[u8]) {
     refused(wire::ha_groups(bytes));
     refused(wire::shutdown_policy(bytes));
     refused(wire::ceph_monitors(bytes));
-    refused(wire::ceph_disks(bytes, "pve1"));
+    refused(wire::ceph_disks(bytes));
+    refused(wire::ceph_pools(bytes));
+    refused(wire::ceph_status(bytes));
     refused(wire::ceph_noout(bytes));
     refused(wire::ceph_safety(bytes));
     refused(wire::storages(bytes));

@@ -4,6 +4,7 @@ mod advise;
 mod api;
 mod browser;
 mod calendar;
+mod ceph;
 mod cli;
 mod commands;
 mod completions;

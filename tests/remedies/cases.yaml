@@ -338,8 +338,15 @@ cases:
   blocked ceph/flag:
     at: Mon 08:05
     then: *off
-    commands: { ceph osd set noout: { noout: true } }
+    commands: { ceph osd set-group noout host2: { noout_for: host2 } }
     story: { hosts: *ceph }
+  blocked ceph_recovery:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: *ceph
+      noout: true
+      events: [{ at: Mon 07:58, ceph_recovers: true }]
   blocked ha/armed:
     at: Mon 08:03
     then: *off

@@ -33,14 +33,4 @@ pub(super) const ROWS: &[Row] = &[
         "{host} serves storage {storage}, and {by} has it mounted ({kind})",
         "before {host} goes off, `pvesm set {storage} --disable 1` and then `umount /mnt/pve/{storage}` on every other host (PVE does not unmount it); `--disable 0` when it is back",
     ),
-    (
-        "ceph",
-        "Ceph needs {daemon} on {host}: {words}",
-        "wait until Ceph is healthy (`ceph -s`), move its daemons off {host}, or set `inhibit: {ceph: false}` for {host}",
-    ),
-    (
-        "ceph/flag",
-        "{host} runs {daemons} of Ceph, and the flag noout is not set",
-        "`ceph osd set noout` on any host, and `ceph osd unset noout` when {host} is back; spot sets no flags",
-    ),
 ];

@@ -248,6 +248,13 @@ impl Ledger {
             }
             Entry::VotersChosen { hosts, called } => self.voters_chosen(at, hosts, called),
 
+            // Ceph.
+            Entry::CephSeen { change } => self.ceph.apply(at, change),
+            Entry::CephRescueBegan { host, why } => self.ceph.begin_rescue(at, host, why),
+            Entry::CephRescueEnded { host } => {
+                self.ceph.rescues.remove(host);
+            }
+
             // Backups.
             Entry::BackupDefaultsSeen { host, defaults } => {
                 self.backups.defaults.insert(host.clone(), defaults.clone());

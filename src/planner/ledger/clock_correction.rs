@@ -96,6 +96,7 @@ impl super::Ledger {
         correction.shift(self.started.iter_mut().chain(&mut self.back_from_absence));
         correction.shift(self.power_back.iter_mut().chain(&mut self.config_changed));
         correction.shift(&mut self.device_failed);
+        correction.shift(self.ceph.times_mut());
         correction.shift(self.policy_record.iter_mut().map(|policy| &mut policy.taken));
         correction.shift(self.test_wakes.values_mut().chain(self.conditions.times_mut()));
     }

@@ -19,6 +19,7 @@ use spot_model::{
 };
 
 use super::backup_results::JobResult;
+use super::ceph::{CephChange, CephTrouble};
 use super::declined::DeclinedPowerOff;
 use super::harm::Harm;
 use super::inventory::Inventory;
@@ -784,6 +785,17 @@ pub enum Entry {
         /// Whether a majority is always quorate; older entries do not say.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         plain_majority: Option<bool>,
+    },
+    CephSeen {
+        change: CephChange,
+    },
+    /// The host is off, and is to be woken for Ceph.
+    CephRescueBegan {
+        host: HostName,
+        why: CephTrouble,
+    },
+    CephRescueEnded {
+        host: HostName,
     },
     /// These hosts are on for their votes, and the `called` ones are to take a vote over.
     VotersChosen {

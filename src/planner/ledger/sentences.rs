@@ -261,6 +261,10 @@ impl fmt::Display for Entry {
             Entry::GuestKeptAfterBackup { guest } => backups::guest_kept(*guest),
             Entry::GuestRestartedByHook { guest } => backups::guest_restarted(*guest),
 
+            Entry::CephSeen { change } => return change.fmt(f),
+            Entry::CephRescueBegan { host, why } => format!("Ceph needs {host}, because {why}"),
+            Entry::CephRescueEnded { host } => format!("{host} is no longer kept on for Ceph"),
+
             Entry::ConfigVersion { version } => quorum::config_version(*version),
             Entry::VotesSeen { votes, .. } => quorum::votes(votes),
             Entry::VotersChosen { hosts, called } => quorum::voters_chosen(hosts, called),

@@ -1,6 +1,7 @@
 //! The stages that switch hosts on and off.
 
 pub mod ahead;
+mod ceph_order;
 pub mod coming_sleeps;
 pub(super) mod hooks;
 mod hourly_limit;

@@ -87,6 +87,8 @@ pub enum ReasonSource {
     Postponed,
     /// PVE's timer for a scrub or a renewal is due.
     Upkeep,
+    /// Ceph got into trouble while it was off.
+    Ceph,
     /// Without its votes there is no quorum.
     Rescue,
     Votes,
@@ -129,7 +131,10 @@ impl ReasonSource {
             | ReasonSource::Postponed
             | ReasonSource::Notice => Urgency::Needed,
             ReasonSource::Lease { .. } | ReasonSource::TestWake => Urgency::Commanded,
-            ReasonSource::AlwaysOn | ReasonSource::Rescue | ReasonSource::Votes => Urgency::Vital,
+            ReasonSource::AlwaysOn
+            | ReasonSource::Ceph
+            | ReasonSource::Rescue
+            | ReasonSource::Votes => Urgency::Vital,
         }
     }
 }
@@ -162,6 +167,7 @@ impl Reason {
             ReasonSource::Pressure { .. }
             | ReasonSource::Pool
             | ReasonSource::Fetch
+            | ReasonSource::Ceph
             | ReasonSource::NeededGuest => OnKind::Guests,
             ReasonSource::Rescue | ReasonSource::Votes | ReasonSource::NextVoter => OnKind::Vote,
             ReasonSource::Notice | ReasonSource::TestWake => OnKind::Switching,
@@ -197,6 +203,7 @@ impl Reason {
                     | ReasonSource::Notice
                     | ReasonSource::Fetch
                     | ReasonSource::Upkeep
+                    | ReasonSource::Ceph
                     | ReasonSource::Postponed
                     | ReasonSource::NeededGuest
             )

@@ -1,10 +1,9 @@
-//! Replies about a single host: uptime, CPU, missing storages, its address for waking, its Ceph
-//! daemons.
+//! Replies about a single host: uptime, CPU, missing storages, its address for waking.
 
 use serde::Deserialize;
 use spot_model::{CpuModel, Mac, Memory, StorageContent};
 
-use super::{Scalar, data, flag, number, text};
+use super::{data, flag, number, text};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeStatus {
@@ -131,53 +130,6 @@ pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
     Ok(Some(parsed.mac))
 }
 
-/// `GET /nodes/{n}/ceph/mon`: every monitor's name and host.
-pub fn ceph_monitors(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
-    #[derive(Deserialize)]
-    struct Entry {
-        #[serde(default, deserialize_with = "text")]
-        name: Option<String>,
-        #[serde(default, deserialize_with = "text")]
-        host: Option<String>,
-    }
-
-    let parse = |entry: Entry| {
-        let name = entry.name.ok_or("a Ceph monitor without a name")?;
-        // PVE names a monitor after its host.
-        Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
-    };
-    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
-}
-
-/// A monitor, a manager or a metadata server of Ceph.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CephDaemon {
-    pub name: String,
-    pub node: String,
-}
-
-/// `GET /nodes/{n}/ceph/mgr` and `/mds`: the running daemons of the cluster.
-pub fn ceph_daemons(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
-    #[derive(Deserialize)]
-    struct Entry {
-        #[serde(default, deserialize_with = "text")]
-        name: Option<String>,
-        #[serde(default, deserialize_with = "text")]
-        host: Option<String>,
-        #[serde(default, deserialize_with = "text")]
-        state: Option<String>,
-    }
-
-    data::<Vec<Entry>>(body)?
-        .into_iter()
-        .filter(|entry| !matches!(entry.state.as_deref(), Some("stopped" | "unknown")))
-        .map(|entry| {
-            let name = entry.name.ok_or("a daemon of Ceph without a name")?;
-            Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
-        })
-        .collect()
-}
-
 /// `GET /nodes/{n}/storage/{s}/content`: the volumes that the token may see.
 pub fn volumes(body: &[u8]) -> Result<Vec<String>, String> {
     #[derive(Deserialize)]
@@ -202,70 +154,4 @@ pub fn takes_connections(body: &[u8]) -> Result<bool, String> {
     }
 
     Ok(data::<Wire>(body)?.able == Some(true))
-}
-
-/// `GET /nodes/{n}/ceph/osd`: numbers of the OSDs below `node` in the tree.
-pub fn ceph_disks(body: &[u8], node: &str) -> Result<Vec<u64>, String> {
-    fn collect_osds(
-        tree: &serde_json::Value,
-        node: &str,
-        is_below_host: bool,
-        found: &mut Vec<u64>,
-    ) {
-        let field = |key: &str| tree.get(key).and_then(|value| value.as_str()).unwrap_or("");
-        let is_the_host = field("type") == "host" && field("name") == node;
-        let is_below_host = is_below_host || is_the_host;
-        if is_below_host && field("type") == "osd" {
-            let id = tree.get("id").cloned().unwrap_or_default();
-            let read = serde_json::from_value::<Scalar>(id).ok().and_then(|id| id.number());
-            found.extend(read);
-        }
-
-        for child in tree.get("children").and_then(|list| list.as_array()).into_iter().flatten() {
-            collect_osds(child, node, is_below_host, found);
-        }
-    }
-
-    let tree = data::<serde_json::Value>(body)?;
-    let root = tree.get("root").ok_or("the response holds no tree of disks")?;
-    let mut found = Vec::new();
-    let is_below_host = false;
-    collect_osds(root, node, is_below_host, &mut found);
-    Ok(found)
-}
-
-/// `GET /cluster/ceph/flags`: whether `noout` is set.
-pub fn ceph_noout(body: &[u8]) -> Result<bool, String> {
-    #[derive(Deserialize)]
-    struct Entry {
-        #[serde(default, deserialize_with = "text")]
-        name: Option<String>,
-        #[serde(default, deserialize_with = "flag")]
-        value: Option<bool>,
-    }
-
-    Ok(data::<Vec<Entry>>(body)?
-        .iter()
-        .find(|entry| entry.name.as_deref() == Some("noout"))
-        .is_some_and(|entry| entry.value == Some(true)))
-}
-
-/// `GET /nodes/{n}/ceph/cmd-safety`: `None` if it is safe, else Ceph's reason.
-pub fn ceph_safety(body: &[u8]) -> Result<Option<String>, String> {
-    #[derive(Deserialize)]
-    struct Wire {
-        #[serde(default, deserialize_with = "flag")]
-        safe: Option<bool>,
-        #[serde(default, deserialize_with = "text")]
-        status: Option<String>,
-    }
-
-    let wire = data::<Wire>(body)?;
-    let objection =
-        || wire.status.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty());
-    Ok(match wire.safe {
-        Some(true) => None,
-        Some(false) => Some(objection().unwrap_or_else(|| "not safe".into())),
-        None => return Err("`safe` is missing or garbled".into()),
-    })
 }

@@ -41,6 +41,8 @@ fn title_of(code: &BlockCode) -> Title {
         CertificateEnds => OfHost("needs a new certificate"),
         ScrubOverdue => OfHost("is overdue for a scrub"),
         ZfsSuspended => OfHost("has a suspended ZFS pool"),
+        CephTrouble => OfHost("is needed by Ceph"),
+        CephUnread => Whole("spot cannot watch Ceph"),
         DrainedLong => OfHost("is still drained"),
         HookFailed => OfHost("has a failed hook"),
         HostNotReady | NotReady => OfHost("is not ready"),

@@ -12,7 +12,7 @@ use spot_model::{GuestKind, HostName};
 use super::host_services::ReplicationDetail;
 use super::tasks::TaskEntry;
 use super::versions::HOST_IN_HA;
-use super::{Answer, ApiRefusal, RequestContext, ResponseData, ha, host_services};
+use super::{Answer, ApiRefusal, RequestContext, ResponseData, ceph, ha, host_services};
 use crate::guests::Guest;
 use crate::power::{Host, Phase};
 use crate::task::{Caller, Task};
@@ -59,10 +59,10 @@ pub(super) fn route(context: &mut RequestContext, method: &str, subpath: &[&str]
             let jobs = host_services::replications(context, ReplicationDetail::Config, |_| true);
             Ok(Value::Array(jobs).into())
         }
-        ("GET", ["ceph", "flags"]) => {
+        ("GET", ["ceph", what @ ("flags" | "status")]) => {
             context.require_privilege("/", "Sys.Audit")?;
             context.check_parameters(&[], &[])?;
-            host_services::flags(context)
+            if *what == "flags" { ceph::flags(context) } else { ceph::status(context) }
         }
         (_, ["ha", subpath @ ..]) => ha::route(context, method, subpath),
         _ => Err(ApiRefusal::NotThere),

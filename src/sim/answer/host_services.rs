@@ -1,11 +1,11 @@
-//! Storages as configured, pools, replication and Ceph.
+//! Storages as configured, pools and replication.
 //!
-//! Replication and Ceph were not recorded: their answers follow PVE's source (`pve-manager`,
-//! `pve-guest-common`), including the answers of a host without them.
+//! Replication was not recorded: its answers follow PVE's source (`pve-manager`,
+//! `pve-guest-common`), including the answers of a host without it.
 
 use std::collections::BTreeSet;
 
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use spot_model::GuestKind;
 
 use super::cluster::GuestEntry;
@@ -137,91 +137,6 @@ fn replication_error<'a>(
     } else {
         guest.replication_error.as_deref()
     }
-}
-
-/// A host without Ceph lacks its binaries.
-fn require_ceph(context: &RequestContext) -> Result<(), super::ApiRefusal> {
-    let installed = context.world.hosts.values().any(|host| !host.ceph.is_empty());
-    if installed { Ok(()) } else { Err(failed("binary not installed: /usr/bin/ceph-mon")) }
-}
-
-/// `GET /nodes/{n}/ceph/mon`: every monitor of the cluster.
-pub(super) fn monitors(context: &RequestContext) -> Answer {
-    require_ceph(context)?;
-
-    let monitors =
-        context.world.hosts.values().filter(|host| host.ceph.iter().any(|daemon| daemon == "mon"));
-    let entry = |host: &crate::power::Host| {
-        json!({
-            "name": host.node, "host": host.node, "addr": format!("{}:6789/0", host.address),
-            "quorum": u8::from(host.phase.in_cluster()), "rank": host.number - 1,
-        })
-    };
-    Ok(monitors.map(entry).collect::<Value>().into())
-}
-
-/// `GET /nodes/{n}/ceph/mgr` and `/mds`: every daemon of this `kind` in the cluster.
-pub(super) fn daemons(context: &RequestContext, kind: &str) -> Answer {
-    require_ceph(context)?;
-
-    let running = if kind == "mgr" { "standby" } else { "up:standby" };
-    let entries: Value = context
-        .world
-        .hosts
-        .values()
-        .filter(|host| host.ceph.iter().any(|daemon| daemon == kind))
-        .map(|host| {
-            let state = if host.phase.in_cluster() { running } else { "stopped" };
-            json!({ "name": host.node, "host": host.node, "state": state })
-        })
-        .collect();
-    Ok(entries.into())
-}
-
-/// `GET /nodes/{n}/ceph/osd`: the tree of disks.
-pub(super) fn disks(context: &RequestContext) -> Answer {
-    require_ceph(context)?;
-
-    let host = |host: &crate::power::Host| {
-        let disks = host.ceph.iter().filter(|daemon| daemon.parse::<u32>().is_ok());
-        let disk = |id: &String| json!({ "id": id, "name": format!("osd.{id}"), "type": "osd" });
-        json!({
-            "id": format!("-{}", host.number + 1), "name": host.node, "type": "host",
-            "children": disks.map(disk).collect::<Value>(),
-        })
-    };
-
-    let hosts: Value = context.world.hosts.values().map(host).collect();
-    let root = json!({ "id": "-1", "name": "default", "type": "root", "children": hosts });
-    let flags = if context.world.noout { "noout" } else { "" };
-    Ok(json!({ "flags": flags, "root": { "leaf": 0, "children": [root] } }).into())
-}
-
-/// `GET /cluster/ceph/flags`.
-pub(super) fn flags(context: &RequestContext) -> Answer {
-    require_ceph(context)?;
-    let names = ["nobackfill", "nodown", "noin", "noout", "norebalance", "norecover", "noscrub"];
-    let flag = |name: &str| {
-        let set = name == "noout" && context.world.noout;
-        json!({ "name": name, "value": u8::from(set), "description": format!("{name} is set.") })
-    };
-    Ok(names.into_iter().map(flag).collect::<Value>().into())
-}
-
-/// `GET /nodes/{n}/ceph/cmd-safety`: Ceph's own heuristic.
-pub(super) fn safety(context: &RequestContext) -> Answer {
-    require_ceph(context)?;
-    let service = context.params.get("service").cloned().unwrap_or_default();
-    context.choice("service", &["osd", "mon", "mds"])?;
-    let id = context.params.get("id").cloned().unwrap_or_default();
-
-    let mut data = Map::new();
-    data.insert("safe".into(), json!(u8::from(!context.world.ceph_needed)));
-    if context.world.ceph_needed {
-        let text = format!("stopping {service}.{id} would leave too few copies of some data");
-        data.insert("status".into(), json!(text));
-    }
-    Ok(Value::Object(data).into())
 }
 
 /// PVE leaves out the mappings that the token may not see.

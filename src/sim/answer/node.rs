@@ -7,8 +7,8 @@ use spot_model::{GuestKind, HostName, Mac};
 
 use super::host_services::ReplicationDetail;
 use super::{
-    Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, failed, guest, host_services,
-    past, report, tasks, versions,
+    Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, ceph, failed, guest,
+    host_services, past, report, tasks, versions,
 };
 use crate::guests::{Guest, GuestRunState};
 use crate::power::{Host, RequestedBy};
@@ -178,7 +178,7 @@ pub(super) fn route(
             host_services::backup_defaults(context)
         }),
         ("GET", ["replication"]) => forwarded(context, node, &["guest"], replications),
-        ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "cmd-safety")]) => {
+        ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "pool" | "cmd-safety")]) => {
             ceph(context, node, what)
         }
         (_, ["tasks", subpath @ ..]) => tasks::route(context, method, node, subpath),
@@ -238,10 +238,11 @@ fn ceph(context: RequestContext, node: &str, what: &str) -> Answer {
     context.require_privilege("/", "Sys.Audit")?;
     let known: &[&str] = if what == "cmd-safety" { &["service", "id", "action"] } else { &[] };
     forwarded(context, node, known, |context| match what {
-        "mon" => host_services::monitors(context),
-        "mgr" | "mds" => host_services::daemons(context, what),
-        "osd" => host_services::disks(context),
-        _ => host_services::safety(context),
+        "mon" => ceph::monitors(context),
+        "mgr" | "mds" => ceph::daemons(context, what),
+        "osd" => ceph::disks(context),
+        "pool" => ceph::pools(context),
+        _ => ceph::safety(context),
     })
 }
 

@@ -38,6 +38,9 @@ impl WorldFile {
         if self.standalone && (self.hosts.len() > 1 || self.qdevice.is_some()) {
             return Err("`standalone` is for a single host without a QDevice".into());
         }
+        if self.ceph_pool.is_some_and(|pool| !(1..=pool.size).contains(&pool.min_size)) {
+            return Err("`min_size` of `ceph_pool` must be between 1 and its `size`".into());
+        }
         if !self.standalone && !self.unseen_nodes.is_empty() {
             return Err("`unseen_nodes` needs `standalone: true`".into());
         }

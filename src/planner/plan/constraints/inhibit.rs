@@ -8,6 +8,7 @@
 
 pub(in crate::plan) mod answers;
 pub(in crate::plan) mod backups;
+pub(in crate::plan) mod ceph;
 mod ha;
 pub(super) mod served;
 pub(super) mod tasks;
@@ -18,10 +19,10 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about};
 use spot_model::upkeep::ScanKind;
-use spot_model::{Answer, HostName, ObservedReplication, Question};
+use spot_model::{Answer, HostName, ObservedCeph, ObservedReplication, Question};
 use spot_policy::{HostSettings, Inhibitor};
 
-use self::answers::{Subject, has_pending_hook, judge_answer, read_since_hooks, shows_absence};
+use self::answers::{Subject, has_pending_hook, judge_answer, shows_absence};
 use self::backups::{no_backup, no_backup_soon};
 use self::ha::ha_allows_power_off;
 use self::served::served_verdicts;
@@ -32,11 +33,9 @@ use super::rules::locked;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked, outage};
 
-/// Ceph's monitors notice the loss of one of them within this time.
-const CEPH_NOTICES_LOSS_WITHIN: Duration = Duration::from_secs(30);
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
-/// The same limit for a resilver, a raidz expansion and a device removal.
+/// The same limit for a resilver, a raidz expansion, a device removal and a recovery of Ceph.
 const MAX_WAIT_FOR_RESILVER: Duration = Duration::from_hours(72);
 
 /// How far the drain of a host has come when its inhibitors are checked.
@@ -94,8 +93,17 @@ fn inhibitors_of(
         check(Inhibitor::Tasks, &|| no_foreign_task(ctx, host));
         check(Inhibitor::Replication, &|| no_replication(ctx, host));
         let hook_may_set_flag = is_sleep && has_pending_hook(ctx, host);
-        check(Inhibitor::Ceph, &|| ceph_can_spare(ctx, host, hook_may_set_flag));
         let may_interrupt_scan = is_sleep && must_go_off(ctx, host);
+        let is_ceph_calm = |observed: &ObservedCeph| {
+            if is_sleep {
+                ceph::would_stay_off(ctx, host, observed)?;
+            }
+            if may_interrupt_scan {
+                return Ok(());
+            }
+            ceph::no_recovery(ctx, host, observed, MAX_WAIT_FOR_RESILVER)
+        };
+        check(Inhibitor::Ceph, &|| ceph::can_spare(ctx, host, hook_may_set_flag, is_ceph_calm));
         if !may_interrupt_scan {
             check(Inhibitor::Zfs, &|| no_zfs_scan(ctx, host));
         }
@@ -108,8 +116,8 @@ fn inhibitors_of(
     verdicts.into_iter().filter_map(Result::err).collect()
 }
 
-/// Whether `spot down` or an outage wants the host off. Neither waits for a scrub or a resilver,
-/// because ZFS continues those after a boot.
+/// Whether `spot down` or an outage wants the host off. Neither waits for a scrub, a resilver or
+/// a recovery, because ZFS and Ceph continue those after a boot.
 fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record))
@@ -126,12 +134,20 @@ pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) ->
 
 /// Whether an inhibitor stands for work that a reboot would interrupt. A missing answer might.
 fn blocks_reboot(blocker: &Blocker) -> bool {
-    use BlockCode::{BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan};
+    use BlockCode::{
+        BusyWhile, Ceph, CephRecovery, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
+    };
 
     let Some(block) = blocker.blocked() else { return true };
     matches!(
         block.code,
-        BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
+        BusyWhile
+            | Ceph
+            | CephRecovery
+            | ReplicationRunning
+            | ServesBackups
+            | ServesGuests
+            | ZfsScan
     )
 }
 
@@ -223,52 +239,4 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         }
         Ok(())
     })
-}
-
-fn ceph_can_spare(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> PlanResult {
-    let question = Question::Ceph(host.clone());
-    let has_daemons =
-        |answer: &Answer| matches!(answer, Answer::Ceph(ceph) if !ceph.daemons.is_empty());
-    if shows_absence(ctx, &question, |answer| !has_daemons(answer)) {
-        return Ok(());
-    }
-
-    read_since_hooks(ctx, host, &question)?;
-    let subject = Subject { host, what: "Ceph", code: BlockCode::Ceph };
-    judge_answer(ctx, question.clone(), &subject, |answer| {
-        let Answer::Ceph(ceph) = answer else { return Ok(()) };
-        if let Some((daemon, words)) = &ceph.needed {
-            blocked!("ceph", host, daemon, words).lasting()
-        } else if ceph.misses_noout() && !hook_may_set_flag {
-            blocked!("ceph/flag", host, daemons = ceph.daemons.join(", ")).lasting()
-        } else {
-            Ok(())
-        }
-    })?;
-
-    read_since_last_host_left(ctx, question)
-}
-
-/// Waits for an answer from after Ceph has noticed the last host that left. An earlier answer still
-/// counts on the daemons of that host.
-fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanResult {
-    let left_at = ctx
-        .ledger
-        .hosts
-        .values()
-        .filter(|record| !record.member)
-        .filter_map(|record| record.since)
-        .max();
-    let Some(left_at) = left_at else {
-        return Ok(());
-    };
-    let noticed_at = left_at + CEPH_NOTICES_LOSS_WITHIN;
-    if ctx.seen.answers.get(&question).is_some_and(|read| read.asked.civil >= noticed_at) {
-        return Ok(());
-    }
-
-    if ctx.set_timer(noticed_at).has_expired() {
-        ctx.ask(question);
-    }
-    Err(Blocker::AwaitingData)
 }

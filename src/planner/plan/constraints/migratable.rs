@@ -16,8 +16,8 @@ use spot_model::{
 use spot_policy::{Qnetd, Serves};
 
 use super::harm::harm_allows_move;
-use super::replication::poll_during_replication;
 use super::processor;
+use super::replication::poll_during_replication;
 use super::rules::{asked_since, guest_waits_block};
 use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
 use crate::ledger::{AttemptKind, CountQDevice};

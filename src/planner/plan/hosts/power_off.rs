@@ -20,6 +20,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{Answer, BackupJob, HookPoint, HookRun, HostName, Question, Vmid};
 use spot_policy::HostSettings;
 
+use super::ceph_order;
 use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
@@ -258,6 +259,9 @@ fn next_step(
     if !inhibitors.is_empty() {
         return step_while_inhibited(ctx, host, &inhibitors);
     }
+    if let Err(blocker) = ceph_order::is_next(ctx, host, settings, going) {
+        return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
+    }
 
     *reservations = reservations_with_drain;
     let because = why_it_goes_off(ctx, host, desired);
@@ -420,7 +424,8 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
         .collect();
 
     hosts.sort_by_key(|host| {
-        (!ctx.is_leaving(host), std::cmp::Reverse((ctx.tier(host), (*host).clone())))
+        let is_drained = ceph_order::is_drained_already(ctx, host);
+        (!ctx.is_leaving(host), !is_drained, std::cmp::Reverse((ctx.tier(host), (*host).clone())))
     });
     hosts.into_iter().cloned().collect()
 }

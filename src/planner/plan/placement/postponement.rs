@@ -173,6 +173,7 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         | ReasonSource::Lease { .. }
         | ReasonSource::Fetch
         | ReasonSource::Upkeep
+        | ReasonSource::Ceph
         | ReasonSource::NeededGuest
         | ReasonSource::TestWake => true,
         ReasonSource::Pressure { .. }

@@ -57,7 +57,7 @@ fn quiet() -> Observation {
     answer(&mut seen, check, Answer::Check(false));
     answer(&mut seen, Question::BackupJobs, Answer::BackupJobs(vec![]));
     answer(&mut seen, Question::Replications, Answer::Replications(Replications::default()));
-    answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(ObservedCeph::default()));
+    answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(Box::default()));
     let no_pools = spot_model::upkeep::ObservedPools::Listed(BTreeMap::new());
     answer(&mut seen, Question::Pools("host2".into()), Answer::Pools(no_pools));
     answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
@@ -133,8 +133,11 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
     };
     let ceph = |needed: Option<&str>| {
         let needed = needed.map(|words| ("osd.2".to_owned(), words.to_owned()));
-        let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout: false, needed };
-        with(&|seen| answer(seen, Question::Ceph("host2".into()), Answer::Ceph(ceph.clone())))
+        let ceph =
+            ObservedCeph { daemons: vec!["osd.2".into()], needed, ..ObservedCeph::default() };
+        with(&|seen| {
+            answer(seen, Question::Ceph("host2".into()), Answer::Ceph(ceph.clone().into()))
+        })
     };
 
     let replicated = Answer::Replications(Replications {
@@ -385,8 +388,8 @@ fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
     let mut seen = quiet();
 
     for noout in [false, true] {
-        let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, needed: None };
-        answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph));
+        let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, ..ObservedCeph::default() };
+        answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph.into()));
         assert_eq!(inhibitor_codes(hooked, &seen, Finished), Some(vec![]));
         let (work, _) = crate::plan::work_against_reboot(&policy, &seen, &ledger, now(), &host);
         assert_eq!(work.is_none(), noout);

@@ -378,7 +378,7 @@ fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) 
 fn is_kept_on_by_obstacle(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     let keeps_host_on = |code: &BlockCode| {
-        !matches!(code, BlockCode::GuestStays | BlockCode::ZfsScan)
+        !matches!(code, BlockCode::GuestStays | BlockCode::CephRecovery | BlockCode::ZfsScan)
             && (code.keeps_on() || code.is_lasting())
     };
     let might_not_wake_again = || !is_expected_to_wake(ctx, host) && may_take_guests(ctx, host);

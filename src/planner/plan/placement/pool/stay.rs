@@ -178,6 +178,7 @@ pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
             | ReasonSource::NextVoter
             | ReasonSource::Notice
             | ReasonSource::Upkeep
+            | ReasonSource::Ceph
     )
 }
 
@@ -240,7 +241,7 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
 
 /// Whether an inhibitor has kept a host on for two hours.
 fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    use BlockCode::{Busy, GuestStays, RestInVain, VotesShort, ZfsScan};
+    use BlockCode::{Busy, CephRecovery, GuestStays, RestInVain, VotesShort, ZfsScan};
     // A host whose API fails only seems inhibited, and a vote would hide that fault.
     let host_questions = [Question::Ceph(host.clone()), Question::Pools(host.clone())];
     if host_questions.iter().all(|question| ctx.seen.gap(question).is_some()) {
@@ -248,8 +249,10 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     }
 
     ctx.ledger.blocked.iter().any(|(key, block)| {
-        let is_no_inhibitor =
-            matches!(key.code, Busy | GuestStays | RestInVain | VotesShort | ZfsScan);
+        let is_no_inhibitor = matches!(
+            key.code,
+            Busy | CephRecovery | GuestStays | RestInVain | VotesShort | ZfsScan
+        );
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
         inhibits && ctx.set_timer(block.since + SHORTEST_VOTE_TURN).has_expired()
     })

@@ -1,0 +1,54 @@
+//! Ceph hosts are drained one at a time. Ceph judges each host as if all others stayed on, so it
+//! may let two begin and then refuse the second, whose guests have left in vain.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use spot_model::HostName;
+use spot_policy::{HostSettings, Inhibitor};
+
+use crate::plan::context::PlanContext;
+use crate::reasons::{PlanResult, blocked, outage};
+
+/// A host keeps its place for this long after its last guest has migrated. The HA manager's
+/// watchdog alone can delay its power-off by ten minutes.
+const KEEPS_PLACE_FOR: Duration = Duration::from_mins(20);
+
+/// Blocks while another Ceph host is `going` off. A battery does not last for that.
+pub fn is_next(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+    going: &BTreeSet<HostName>,
+) -> PlanResult {
+    let Some(other) = going.iter().find(|other| runs_ceph(ctx, other)) else { return Ok(()) };
+    if !runs_ceph(ctx, host)
+        || settings.uninhibited.contains(&Inhibitor::Ceph)
+        || outage::affecting(ctx, host, None).is_some()
+    {
+        return Ok(());
+    }
+
+    let with = format!("{other} goes off first, and Ceph hosts take turns");
+    blocked!("busy", host, with).temporary()
+}
+
+/// Whether `host` runs Ceph and has just been drained, so that no other may overtake it.
+pub fn is_drained_already(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    if !runs_ceph(ctx, host) || !ctx.runs_no_guest(host) {
+        return false;
+    }
+
+    ctx.ledger.power_off_progress(host).has_begun()
+        || ctx
+            .ledger
+            .guests
+            .values()
+            .filter_map(|guest| guest.placed.as_ref())
+            .any(|last| last.from == *host && ctx.now < last.at + KEEPS_PLACE_FOR)
+}
+
+fn runs_ceph(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger.ceph.hosts.contains(host)
+        || ctx.seen.ceph(host).is_some_and(|ceph| !ceph.daemons.is_empty())
+}

@@ -1,0 +1,26 @@
+# Ceph can spare host2 or host3, but not both. The guest of the host that must stay on is never stopped.
+home: reference
+hosts:
+  - { name: host1, ceph: [mon, mgr, "0", "1"] }
+  - { name: host2, ceph: [mon, "2", "3"], noout: true }
+  - { name: host3, ceph: [mon, mgr, "4", "5"], noout: true, state: on }
+guests:
+  - { vmid: 120, kind: vm, host: host2, shutdown_seconds: 120, disks: [{ storage: nas }] }
+  - { vmid: 130, kind: vm, host: host3, shutdown_seconds: 120, disks: [{ storage: nas }] }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [120] }, prefer: [host2], otherwise: shutdown }
+    - { match: { vmid: [130] }, prefer: [host3], otherwise: shutdown }
+  policies:
+    - { name: evening, hosts: [host2, host3], run: [{ from: "Mon 17:00", for: 5h }] }
+begins: Mon 17:00
+ends: Mon 23:00
+expect:
+  - { at: "Mon 22:15", off: [host3], on: [host2] }
+  - { from: "Mon 21:00", until: "Mon 23:00", running: { 120: host2 } }
+  - { at: "Mon 22:30", shown: [ceph], of: [host2] }
