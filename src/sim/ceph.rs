@@ -63,6 +63,15 @@ impl Host {
 }
 
 impl World {
+    /// The hosts that run any daemon of Ceph.
+    pub fn ceph_hosts(&self) -> BTreeSet<HostName> {
+        self.hosts
+            .values()
+            .filter(|host| !host.ceph.is_empty())
+            .map(|host| host.name.clone())
+            .collect()
+    }
+
     pub(crate) fn ceph_responds(&self) -> bool {
         !self.ceph.times_out && (self.ceph.pool.is_none() || self.monitors_have_quorum(None))
     }

@@ -6,9 +6,9 @@ hosts:
   - { name: host2, ceph: [mon, "2", "3"], noout: true }
   - { name: host3, ceph: [mon, mgr, "4", "5"], noout: true, state: on }
 guests:
-  - { vmid: 120, kind: vm, host: host2, memory_mib: 8192, disks: [{ storage: nas }] }
-  - { vmid: 130, kind: vm, host: host3, memory_mib: 8192, disks: [{ storage: nas }] }
-link_megabytes_per_second: 30
+  - { vmid: 120, kind: vm, host: host2, memory_mib: 1024, disks: [{ storage: nas }] }
+  - { vmid: 130, kind: vm, host: host3, memory_mib: 1024, disks: [{ storage: nas }] }
+link_megabytes_per_second: 8
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -17,7 +17,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
     - { match: { vmid: [120] }, prefer: [host2, host1] }
-    - { match: { vmid: [130] }, prefer: [host3, host1] }
+    - { match: { vmid: [130] }, prefer: [host3], otherwise: shutdown }
   policies:
     - { name: evening, hosts: [host3], run: [{ from: "Mon 17:00", for: 5h }] }
     - { name: shorter, hosts: [host2], run: [{ from: "17:00", to: "21:59" }] }

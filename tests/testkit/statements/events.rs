@@ -98,6 +98,20 @@ impl Home<'_> {
         }
     }
 
+    /// The hosts that Ceph may need because of a failure on another of its hosts.
+    pub fn concerned_through_ceph(&self, event: &Event) -> Hosts {
+        let hosts = self.world.ceph_hosts();
+        match event {
+            Event::Crash(host) | Event::Cut(host) | Event::OsdFails(host)
+                if hosts.contains(host) =>
+            {
+                hosts
+            }
+            Event::CephTimesOut(true) => hosts,
+            _ => Hosts::new(),
+        }
+    }
+
     pub fn concerned_by_input(&self, input: &Input) -> Hosts {
         self.concerned_by_switching(match input {
             Input::Host(host) => Hosts::from([host.clone()]),

@@ -18,6 +18,8 @@ use super::latent::LatentFaults;
 
 /// What `spot` says this soon after an event need not take that event into account.
 pub(super) const NOTICED_WITHIN: Duration = Duration::from_mins(2);
+/// A failure of Ceph may pass by itself, so `spot` waits up to this long before it acts.
+const CEPH_FAILURE_COUNTS_AFTER: Duration = Duration::from_mins(3);
 
 #[derive(Default)]
 pub(super) struct AnnouncedTimes {
@@ -40,6 +42,7 @@ struct HostTimes {
 impl AnnouncedTimes {
     pub fn note_event(&mut self, event: &Event, at: Timestamp, home: &Home<'_>) {
         self.excuse(&home.concerned_by(event), at);
+        self.excuse(&home.concerned_through_ceph(event), at + CEPH_FAILURE_COUNTS_AFTER);
         self.latent_faults.note(event);
     }
 
