@@ -87,6 +87,7 @@ impl World {
             Event::StateStorageFull(guest) => {
                 self.inject_task_fault("qmsuspend", Some(*guest), InjectedFailure::Full)
             }
+            Event::ResumeFails(guest) => self.damage_saved_state(*guest),
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
                 self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));

@@ -36,6 +36,9 @@ pub enum GuestRunState {
     Paused,
     /// A VM has suspended itself to its memory.
     Suspended,
+    /// QEMU has a process for the VM, but has not let it run: during the backup of a stopped VM, or
+    /// after it has failed to load a saved state.
+    Prelaunch,
 }
 
 impl GuestRunState {
@@ -46,6 +49,7 @@ impl GuestRunState {
             GuestRunState::Running => "running",
             GuestRunState::Paused => "paused",
             GuestRunState::Suspended => "suspended",
+            GuestRunState::Prelaunch => "prelaunch",
         }
     }
 
@@ -53,7 +57,10 @@ impl GuestRunState {
     pub fn live_word(self) -> &'static str {
         match self {
             GuestRunState::Stopped => "stopped",
-            GuestRunState::Running | GuestRunState::Paused | GuestRunState::Suspended => "running",
+            GuestRunState::Running
+            | GuestRunState::Paused
+            | GuestRunState::Suspended
+            | GuestRunState::Prelaunch => "running",
         }
     }
 }
@@ -123,6 +130,10 @@ pub struct Guest {
     pub(crate) runs_for_backup: bool,
     /// PVE lists a container as running while LXC tries to start it, and until it has cleaned up.
     pub(crate) seems_to_run_until: Option<Timestamp>,
+    /// The target of a live migration with local disks reports the VM as paused until then.
+    pub(crate) seems_paused_until: Option<Timestamp>,
+    /// QEMU will fail to load the state at the next resume from hibernation.
+    pub(crate) has_damaged_state: bool,
     /// What its host last broadcast about it.
     pub(crate) last_report: Option<GuestReport>,
 }
@@ -175,7 +186,10 @@ impl Guest {
     pub fn uptime_seconds(&self, now: Timestamp) -> u64 {
         match self.run {
             GuestRunState::Stopped => 0,
-            GuestRunState::Running | GuestRunState::Paused | GuestRunState::Suspended => {
+            GuestRunState::Running
+            | GuestRunState::Paused
+            | GuestRunState::Suspended
+            | GuestRunState::Prelaunch => {
                 u64::try_from(now.duration_since(self.since).as_secs()).unwrap_or(0)
             }
         }
@@ -184,7 +198,14 @@ impl Guest {
     /// The state that its host believes it to be in.
     pub(crate) fn shown_state(&self, now: Timestamp) -> GuestRunState {
         let seems_to_run = self.seems_to_run_until.is_some_and(|until| now < until);
-        if seems_to_run { GuestRunState::Running } else { self.run }
+        let seems_paused = self.seems_paused_until.is_some_and(|until| now < until);
+        if seems_to_run {
+            GuestRunState::Running
+        } else if seems_paused && self.run == GuestRunState::Running {
+            GuestRunState::Paused
+        } else {
+            self.run
+        }
     }
 
     /// What its host broadcasts about it at `now`.
@@ -210,7 +231,7 @@ impl Guest {
 
     /// The share of its processors that it uses now.
     pub(crate) fn cpu_share(&self) -> f64 {
-        if self.run == GuestRunState::Suspended {
+        if matches!(self.run, GuestRunState::Suspended | GuestRunState::Prelaunch) {
             return 0.0;
         }
         let steady = if self.load_pauses() { IDLE_CPU.min(self.cpu) } else { self.cpu };
@@ -234,7 +255,8 @@ impl Guest {
     }
 
     fn load_pauses(&self) -> bool {
-        self.run == GuestRunState::Suspended || self.rhythm.between_bursts
+        matches!(self.run, GuestRunState::Suspended | GuestRunState::Prelaunch)
+            || self.rhythm.between_bursts
     }
 
     /// `VM` or `CT`, as error texts write it.
@@ -355,6 +377,8 @@ impl Guest {
             went_with_host: false,
             runs_for_backup: false,
             seems_to_run_until: None,
+            seems_paused_until: None,
+            has_damaged_state: false,
             last_report: None,
         }
     }

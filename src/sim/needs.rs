@@ -25,7 +25,7 @@ impl World {
             let boot =
                 Duration::from_secs(guest.boot_seconds.unwrap_or(DEFAULT_BOOT_SECONDS).into());
             let booted = guest.migrated_live == Some(guest.since) || self.now >= guest.since + boot;
-            guest.run == GuestRunState::Running && !guest.runs_for_backup && booted
+            guest.run == GuestRunState::Running && booted
         })
     }
 

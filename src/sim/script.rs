@@ -233,8 +233,10 @@ pub enum Event {
     StorageFull(Vmid),
     /// The next hibernation of the guest fails halfway.
     HibernationFails(Vmid),
-    /// The next hibernation of the guest runs out of space, and leaves it running and locked.
+    /// The next hibernation of the guest fails for lack of space, and leaves it locked.
     StateStorageFull(Vmid),
+    /// The next resume of the guest from hibernation ends with OK, but the guest does not run.
+    ResumeFails(Vmid),
     /// PVE replicates a guest's disks.
     Replicate {
         guest: Vmid,
@@ -632,6 +634,7 @@ impl Event {
             | Event::StorageFull(_)
             | Event::HibernationFails(_)
             | Event::StateStorageFull(_)
+            | Event::ResumeFails(_)
             | Event::ArmHa(_)
             | Event::HaState { .. }
             | Event::Configure { .. }

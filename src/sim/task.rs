@@ -178,7 +178,7 @@ pub(crate) enum InjectedFailure {
     Dies,
     /// The guest arrives but stays paused: PVE cannot resume it there.
     Pauses,
-    /// The target has no space for the guest's disks or its saved memory.
+    /// There is no space for the guest's disks on the target, or for its saved state.
     Full,
 }
 
@@ -455,6 +455,10 @@ impl World {
                 None => self.queue_task_step(id, Duration::from_secs(1), Step::Done),
             },
             TaskAction::Pause | TaskAction::Resume => self.queue_task_step(id, SHORT, Step::Done),
+            TaskAction::Hibernate if guest.lock.as_deref() == Some("backup") => {
+                let text = "cannot suspend to disk during backup".to_owned();
+                self.queue_task_step(id, SHORT, Step::Fail(text));
+            }
             TaskAction::Hibernate => {
                 self.queue_task_step(id, Duration::from_millis(300), Step::Lock)
             }
@@ -540,7 +544,7 @@ impl World {
                     "unable to save VM state and RAM - qemu_savevm_state_complete_precopy error -5";
                 self.abort_task(id, error);
             }
-            // As recorded on PVE 9.2: the error names no cause, and the lock stays.
+            // The VM keeps running, and PVE leaves its lock behind.
             (Some(InjectedFailure::Full), Step::Done) if task.action == TaskAction::Hibernate => {
                 let error = "query-savevm failed with error 'qemu_savevm_state_iterate error -5'";
                 self.end_task(id, error);
@@ -660,7 +664,8 @@ impl World {
             && guest.lock.as_deref() == Some(lock)
         {
             guest.lock = None;
-            if std::mem::take(&mut guest.runs_for_backup) {
+            // A VM that was started during its backup keeps running.
+            if std::mem::take(&mut guest.runs_for_backup) && guest.run == GuestRunState::Prelaunch {
                 guest.run = GuestRunState::Stopped;
             }
         }

@@ -7,6 +7,8 @@
 //! Intended differences are listed in [`MEANT`], each with its reason; one that no longer occurs
 //! must be removed.
 
+mod guest_states;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;

@@ -399,7 +399,7 @@ fn shut_down(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answe
     if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
-    if matches!(guest.run, GuestRunState::Paused | GuestRunState::Suspended) && !force {
+    if !matches!(guest.run, GuestRunState::Running | GuestRunState::Stopped) && !force {
         return Err(failed("VM is paused - cannot shutdown"));
     }
     if force {
@@ -470,7 +470,10 @@ fn suspend(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer 
         return Err(failed("cannot suspend VM to disk due to passed-through PCI device(s)"));
     }
     context.require_quorum()?;
-    require_unlocked(&guest)?;
+    // During a backup, it is the task that fails.
+    if guest.lock.as_deref() != Some("backup") {
+        require_unlocked(&guest)?;
+    }
     answer_with_task(context, "qmsuspend", vmid, TaskAction::Hibernate)
 }
 

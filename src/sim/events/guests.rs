@@ -106,6 +106,12 @@ impl World {
         }
     }
 
+    pub(super) fn damage_saved_state(&mut self, vmid: Vmid) {
+        if let Some(guest) = self.guests.get_mut(&vmid) {
+            guest.has_damaged_state = true;
+        }
+    }
+
     pub(crate) fn start_manually(&mut self, vmid: Vmid) {
         let Some(host) = self.guests.get(&vmid).map(|guest| guest.host.clone()) else { return };
         if self.hosts[&host].phase.api_answers() && self.quorate(&host) {

@@ -34,9 +34,9 @@ impl World {
         });
         if let Some(guest) = self.guests.get_mut(&next).filter(|guest| guest.lock.is_none()) {
             guest.lock = Some("backup".into());
-            // vzdump starts a stopped VM itself, paused and without a task of its own.
+            // vzdump launches QEMU for a stopped VM, without a task of its own.
             if guest.kind == GuestKind::Vm && guest.run == GuestRunState::Stopped {
-                guest.run = GuestRunState::Paused;
+                guest.run = GuestRunState::Prelaunch;
                 guest.runs_for_backup = true;
                 guest.since = now;
             }

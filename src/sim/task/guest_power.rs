@@ -16,7 +16,9 @@ impl World {
     /// Queues the success or the failure of a start.
     pub(super) fn begin_start(&mut self, id: TaskId, vmid: Vmid) {
         let guest = &self.guests[&vmid];
-        if guest.run == GuestRunState::Running && guest.lock.is_none() {
+        if matches!(guest.run, GuestRunState::Running | GuestRunState::Prelaunch)
+            && guest.lock.is_none()
+        {
             let error = format!("{} {vmid} already running", guest.kind_in_capitals());
             return self.queue_task_step(id, SHORT, Step::Fail(error));
         }
@@ -61,6 +63,7 @@ impl World {
         guest.run = GuestRunState::Running;
         guest.qemu = self.hosts[&guest.host].qemu;
         guest.went_with_host = false;
+        guest.runs_for_backup = false;
         guest.since = self.now;
         guest.pid = guest.pid.wrapping_add(17);
         let was_hibernated = std::mem::take(&mut guest.hibernated);
@@ -69,7 +72,15 @@ impl World {
         }
 
         let who = guest.log_name();
-        let what = if was_hibernated { "resumed from disk on" } else { "started on" };
+        let what = if !was_hibernated {
+            "started on"
+        } else if std::mem::take(&mut guest.has_damaged_state) {
+            // PVE removes the state and ends the task with OK anyway.
+            guest.run = GuestRunState::Prelaunch;
+            "could not load its saved state on"
+        } else {
+            "resumed from disk on"
+        };
         self.log_event(who, format!("{what} {host}"));
         self.update_qdevice_server();
         self.membership_changed();

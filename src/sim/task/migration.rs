@@ -234,7 +234,10 @@ impl World {
                 self.crash_on_other_processor(id, vmid);
             }
 
+            let mirrors_disks = live && self.bytes_to_copy(&self.guests[&vmid], &from) > 0;
             let guest = self.guests.get_mut(&vmid).expect("it has just moved");
+            guest.seems_paused_until = mirrors_disks.then(|| self.now + SETTLES);
+
             let settles = if guest.run == GuestRunState::Stopped && !guest.to_start_again {
                 SHORT
             } else {

@@ -26,6 +26,7 @@ impl LatentFaults {
             Event::HibernationFails(guest) | Event::StateStorageFull(guest) => {
                 Trigger::Hibernation(*guest)
             }
+            Event::ResumeFails(guest) => Trigger::Task { is_start: true, guest: Some(*guest) },
             Event::ComesBack(host) => Trigger::PowerOff(host.clone()),
             Event::TaskIdle { kind, guest } | Event::TaskVanishes { kind, guest } => {
                 Trigger::Task { is_start: kind.ends_with("start"), guest: *guest }
