@@ -16,6 +16,7 @@ use spot_planner::detect::complete_backup_jobs;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::forecast::for_guest;
 use spot_planner::plan::{Forecast, plan_without_journal};
+use spot_planner::reasons::GuestPhase;
 use spot_planner::reasons::load::Thresholds;
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestRule, GuestTraits, Policy, STOP_TAG};
@@ -437,7 +438,8 @@ fn guest_uses(
         let is_host_on = findings.seen.is_member(&observed.host);
         let will_be_started =
             ledger.guests.get(vmid).is_some_and(|guest| guest.stopped().is_some());
-        let state = if starts_at_boot || (is_host_on && observed.status.may_run()) {
+        let phase = GuestPhase::of(*vmid, observed, ledger.guest(*vmid), &findings.seen);
+        let state = if starts_at_boot || phase.may_be_up() {
             PresentState::Running
         } else if is_host_on && !will_be_started {
             PresentState::Stopped
@@ -474,10 +476,7 @@ pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, F
         guest.status = RunState::Running;
     }
     plan_without_journal(policy, &seen, |ctx| {
-        ctx.guests()
-            .filter(|guest| guest.status.may_run())
-            .filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?)))
-            .collect()
+        ctx.guests().filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?))).collect()
     })
 }
 

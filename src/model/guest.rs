@@ -133,6 +133,11 @@ impl RunState {
         matches!(self, RunState::Other(word) if word == "suspended")
     }
 
+    /// Whether QEMU has a process for a VM, but has not let it run.
+    pub fn is_prelaunch(&self) -> bool {
+        matches!(self, RunState::Other(word) if word == "prelaunch")
+    }
+
     /// Whether PVE has stopped it, and will start it again by itself.
     pub fn is_interrupted(&self) -> bool {
         [Interruption::Backup, Interruption::Restart].iter().any(|why| why.state() == self.word())
@@ -143,7 +148,8 @@ impl RunState {
         *self == RunState::Running || self.is_suspended()
     }
 
-    /// Whether the guest may be using its host: any state except `stopped`.
+    /// Whether the guest may be using its host: any state except `stopped`. That does not mean that
+    /// it works; the planner's `GuestPhase` says what a guest is doing.
     pub fn may_run(&self) -> bool {
         match self {
             RunState::Stopped => false,

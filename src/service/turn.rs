@@ -148,7 +148,7 @@ impl<S: Backend> Service<S> {
         if !seen.is_complete() {
             return;
         }
-        let mut paused = signal::of_stopped_guests(policy, seen);
+        let mut paused = signal::of_stopped_guests(policy, seen, self.store.ledger());
         paused.retain(|name| Some(name) != self.energy.price_signal.as_ref());
         self.signals.pause(paused);
     }

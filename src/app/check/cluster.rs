@@ -19,10 +19,11 @@ use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
+use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::forecast::for_guest;
 use spot_planner::plan::{Forecast, PlanContext, fault_of_needs, plan_without_journal};
-use spot_planner::reasons::Guest;
 use spot_planner::reasons::storage::served_by_guest;
+use spot_planner::reasons::{Guest, GuestPhase};
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::votes::{Votes, never_off};
@@ -170,8 +171,10 @@ impl ClusterComparison {
 
         // A stopped guest is judged as it will be when it runs.
         let mut running = seen.clone();
-        for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
-            running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
+        for (vmid, guest) in seen.guests.iter() {
+            if GuestPhase::of(*vmid, guest, &GuestRecord::default(), seen).is_stopped() {
+                running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
+            }
         }
         plan_without_journal(policy, &running, |ctx| {
             ctx.guests().for_each(|guest| comparison.add_guest(ctx, guest))

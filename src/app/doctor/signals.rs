@@ -2,6 +2,7 @@
 
 use spot_io::signals::{self, SignalSource};
 use spot_model::{Period, Signal, SignalReading};
+use spot_planner::ledger::Ledger;
 use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
@@ -10,7 +11,8 @@ use crate::check::signals::{mismatch, missing_price_list};
 use crate::terminal::output::Console;
 
 pub(super) async fn signals(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
-    let not_provided = doctor.policy.map(|policy| of_stopped_guests(policy, &doctor.seen));
+    let not_provided =
+        doctor.policy.map(|policy| of_stopped_guests(policy, &doctor.seen, &Ledger::default()));
     for (name, source) in &doctor.config.signals {
         let mut results =
             findings.start("signal", format!("reading signal `{name}` of spot.yaml once"));

@@ -143,4 +143,9 @@ pub(super) const ROWS: &[Row] = &[
         "guest {guest} has been {state} on {host} since its migration",
         "`qm resume {guest}` resumes it; the log of its migration shows what went wrong",
     ),
+    (
+        "guest_left_paused/resume",
+        "guest {guest} did not resume from hibernation on {host}, and its saved state is lost",
+        "restart it with `qm stop {guest} && qm start {guest}` on {host}; the log of its start task shows the error",
+    ),
 ];

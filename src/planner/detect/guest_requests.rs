@@ -153,8 +153,7 @@ impl ChangeDetector<'_> {
         let record = self.ledger.guest(vmid);
         let memory = match how {
             Migration::Live => {
-                Guest { vmid, seen, record, rule: None, door: None, is_backup_server: false }
-                    .memory(self.at)?
+                Guest::without_rule(vmid, seen, record, self.seen).memory(self.at)?
             }
             Migration::Restart | Migration::Offline => 0,
         };

@@ -22,7 +22,7 @@ use crate::ledger::{
     AttemptKind, Entry, GuestRecord, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause, Ledger,
     ScriptRun, StopCause,
 };
-use crate::reasons::hook_scripts;
+use crate::reasons::{GuestPhase, hook_scripts};
 
 /// A guest that was just started or stopped may show its old state for this long.
 const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
@@ -168,8 +168,8 @@ impl ChangeDetector<'_> {
             && self.boot_is_decided(&observed.host)
             && !self.start_is_in_doubt(guest)
             && really_runs(&self.ledger, self.seen, guest, observed);
-        // PVE starts a stopped VM for its backup, paused, and stops it again.
-        let may_run_only_for_backup = observed.locked_by_backup() && !self.has_start_task(guest);
+        let may_run_only_for_backup = self.phase_of(guest, observed) == GuestPhase::Unconfirmed
+            && !self.has_start_task(guest);
         if !has_started || may_run_only_for_backup {
             return None;
         }
@@ -202,6 +202,10 @@ impl ChangeDetector<'_> {
         let is_due_back = record.should_run() && !record.is_only_requested();
         let run = if is_due_back { ScriptRun::DueBack } else { ScriptRun::Unrequested };
         Some(Entry::GuestStartedByScript { guest, host: observed.host.clone(), script_of, run })
+    }
+
+    fn phase_of(&self, guest: Vmid, observed: &ObservedGuest) -> GuestPhase {
+        GuestPhase::of(guest, observed, self.ledger.guest(guest), self.seen)
     }
 
     /// Whether a task has started a guest since its last known stop, and none has stopped it again.

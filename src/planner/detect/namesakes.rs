@@ -16,7 +16,10 @@ impl ChangeDetector<'_> {
         for (vmid, observed) in self.seen.guests.iter().filter(|(_, guest)| !guest.template) {
             let record = self.ledger.guest(*vmid);
             if let Some(name) = name_of(observed, record) {
-                by_name.entry(name).or_default().push(Bearer::of(*vmid, observed, record));
+                by_name
+                    .entry(name)
+                    .or_default()
+                    .push(Bearer::of(*vmid, observed, record, self.seen));
             }
         }
 

@@ -17,6 +17,7 @@ use spot_model::{
 
 use super::{STOP_BEGINS_WITHIN, search_for_task};
 use crate::ledger::Ledger;
+use crate::reasons::guest_phase::{GuestPhase, was_hibernated};
 use crate::reasons::state_storage;
 
 /// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
@@ -579,10 +580,18 @@ fn guest_outcome(
     }
 
     let should_run = wanted == WantedState::Running;
-    let is_known = observed.status != RunState::Unknown;
-    let is_suspended = should_run && observed.status.is_suspended();
-    let runs = observed.status.may_run() && is_known && !is_suspended;
-    let has_wanted_state = is_known && runs == should_run;
+    let record = ledger.guest(guest);
+    let phase = GuestPhase::of(guest, observed, record, seen);
+    if should_run && phase == GuestPhase::ResumeFailed {
+        return failed(format!("guest {guest} could not load its saved state"));
+    }
+
+    // A backup may launch QEMU again before the stop of its VM was seen.
+    let is_down = phase.is_stopped() || observed.status.is_prelaunch();
+    let runs = !is_down && observed.status != RunState::Unknown && phase != GuestPhase::Suspended;
+    let has_wanted_state = if should_run { runs } else { is_down };
+    let is_resume =
+        matches!(sent.request, Request::StartGuest { .. }) && was_hibernated(guest, record, seen);
     let is_its_start =
         |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
 
@@ -591,6 +600,11 @@ fn guest_outcome(
         // PVE shows a container as running while its start fails, and for a moment afterwards.
         TaskState::Ended { ok: false, ended_at, .. }
             if should_run && runs && seen.at.civil < task_end(sent, ended_at) + REPORTED_WITHIN =>
+        {
+            None
+        }
+        TaskState::Ended { ok: true, ended_at, .. }
+            if is_resume && !is_start_reported(pending, observed, ended_at) =>
         {
             None
         }
@@ -623,6 +637,20 @@ fn guest_outcome(
         }
         TaskState::Absent => without_task(pending),
     }
+}
+
+/// Whether PVE's report has the process that a start has launched, or has had the time for that. The
+/// list of the host is quicker, but shows a VM as running even if its resume has failed. A state
+/// that is taken from that list has no uptime yet.
+fn is_start_reported(
+    pending: PendingRequest<'_>,
+    observed: &ObservedGuest,
+    ended_at: Option<Timestamp>,
+) -> bool {
+    let PendingRequest { sent, seen, .. } = pending;
+    let has_new_uptime = observed.uptime_seconds > Some(0)
+        && observed.up_since(seen.at.civil) >= Some(sent.requested_at);
+    has_new_uptime || seen.at.civil >= task_end(sent, ended_at) + REPORTED_WITHIN
 }
 
 /// Whether the observed state of a guest is newer than the end of its task. That is so if its host

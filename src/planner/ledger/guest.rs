@@ -10,7 +10,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::request::Migration;
-use spot_model::{GuestKind, HostName, Mac, ObservedGuest, Vmid};
+use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::entry::{ScriptRun, StopCause};
 use super::failure::{AttemptKind, Failure};
@@ -142,6 +142,9 @@ pub struct GuestRecord {
     /// `None`: the run is treated like one that somebody started in PVE.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_origin: Option<RunOrigin>,
+    /// It runs, and was resumed from a hibernation by `spot` for this run.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_resumed: bool,
     /// Its last run was only for a backup: `spot` had hibernated it, and resumed it for that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub resumed_for_backup: bool,
@@ -192,12 +195,6 @@ impl GuestRecord {
     /// host.
     pub fn is_only_requested(&self) -> bool {
         matches!(self.run_origin, Some(RunOrigin::Request | RunOrigin::EndedRequest))
-    }
-
-    /// Whether it is being backed up while it is stopped. PVE starts such a VM paused, so that it
-    /// seems to run.
-    pub fn is_stopped_in_backup(&self, observed: &ObservedGuest) -> bool {
-        observed.locked_by_backup() && self.runs().is_none()
     }
 
     /// Whether it runs only for a backup, and is to be hibernated again afterwards.
@@ -367,6 +364,8 @@ impl GuestRecord {
             }),
         };
 
+        self.is_resumed =
+            what == GuestState::Runs && matches!(self.stopped(), Some((_, StopCause::Hibernated)));
         self.not_moved = None;
         self.maintenance = None;
         self.script_run = None;

@@ -126,7 +126,7 @@ impl Dependencies {
                 GuestSetup {
                     vmid: *vmid,
                     name: traits.name,
-                    bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid)),
+                    bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid), seen),
                     macs: macs_of(seen, ledger, *vmid),
                     rule: matcher.rule(&traits),
                     storages,

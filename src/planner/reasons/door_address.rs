@@ -10,10 +10,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::door::{OwnAddress, Sleeper};
-use spot_model::{Door, DoorTarget, GuestFacts, HostName, Mac, Observation, RunState, Tier, Vmid};
+use spot_model::{Door, DoorTarget, GuestFacts, HostName, Mac, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
 use super::activity::use_matters;
+use super::guest_phase::GuestPhase;
 use super::{Blocked, Facts};
 use crate::blocked;
 use crate::ledger::{Ledger, Presence, WakesInVain};
@@ -39,7 +40,7 @@ pub struct DoorAddressView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sleep {
     Off,
-    /// Its host answers, and does not list it as stopped.
+    /// Its host answers, and it is not known to be stopped.
     MayRun,
     /// Its host is lost. Only the network can tell whether it still runs.
     Lost,
@@ -56,9 +57,9 @@ pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
     };
 
     if seen.is_member(host) {
-        let status = guest.map(|guest| &guest.status);
+        let phase = door.guest().and_then(|guest| GuestPhase::find(guest, seen, ledger));
         let is_off =
-            status.is_some_and(|status| *status == RunState::Stopped || status.is_suspended());
+            phase.is_some_and(|phase| phase.is_stopped() || phase == GuestPhase::Suspended);
         return if is_off { Sleep::Off } else { Sleep::MayRun };
     }
 

@@ -14,6 +14,7 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, Sch
 
 use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
+use super::guest_phase::GuestPhase;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
 /// A guest that has just started takes up its memory within this time.
@@ -42,6 +43,7 @@ pub struct Guest<'a> {
     pub vmid: Vmid,
     pub seen: &'a ObservedGuest,
     pub record: &'a GuestRecord,
+    pub phase: GuestPhase,
     pub rule: Option<&'a GuestRule>,
     /// The kind of door that leads to the guest. If it has both kinds, `OwnAddress` counts.
     pub door: Option<DoorKind>,
@@ -64,6 +66,25 @@ impl DoorKind {
 }
 
 impl<'a> Guest<'a> {
+    /// A guest without what the policy and the doors say about it.
+    pub fn without_rule(
+        vmid: Vmid,
+        observed: &'a ObservedGuest,
+        record: &'a GuestRecord,
+        seen: &Observation,
+    ) -> Guest<'a> {
+        let phase = GuestPhase::of(vmid, observed, record, seen);
+        Guest {
+            vmid,
+            seen: observed,
+            record,
+            phase,
+            rule: None,
+            door: None,
+            is_backup_server: false,
+        }
+    }
+
     /// Its configuration, if it was read on its present host.
     pub fn facts(self, seen: &Observation) -> Option<&GuestFacts> {
         let is_from_present_host =
@@ -132,7 +153,7 @@ impl<'a> Guest<'a> {
     /// the ledger counts.
     pub fn needs_room(self) -> bool {
         let known = self.status != RunState::Unknown || self.record.runs().is_some();
-        known && self.status.may_run() && !self.preemptible()
+        known && !self.phase.is_stopped() && !self.preemptible()
     }
 
     /// How much memory it needs on a host: what it uses, or its configured size while its use is
@@ -140,7 +161,8 @@ impl<'a> Guest<'a> {
     pub fn memory(self, now: Timestamp) -> Option<u64> {
         let has_just_started =
             self.record.runs().is_some_and(|run| now < run.at + MEMORY_GROWS_FOR);
-        let used = if self.status.may_run() && !has_just_started { self.used_bytes } else { None };
+        let used =
+            if !self.phase.is_stopped() && !has_just_started { self.used_bytes } else { None };
         used.or(self.memory_bytes).or(self.record.memory_bytes)
     }
 
@@ -232,7 +254,12 @@ impl<'a> Facts<'a> {
             let rule = matcher.rule(&traits);
             let is_backup_server =
                 rule.is_some_and(|rule| rule.serves.iter().any(|name| is_pbs(seen, name)));
-            Guest { vmid: *vmid, seen: observed, record, rule, door, is_backup_server }
+            Guest {
+                rule,
+                door,
+                is_backup_server,
+                ..Guest::without_rule(*vmid, observed, record, seen)
+            }
         };
         let guests = seen
             .guests
@@ -347,6 +374,11 @@ impl<'a> Facts<'a> {
 
     /// The guests on `host` that run, or may.
     pub fn running_on(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
+        self.guests_on(host).filter(|guest| !guest.phase.is_stopped())
+    }
+
+    /// The guests that may be using `host` and its devices, as a stopped VM does during its backup.
+    pub fn occupying(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
         self.guests_on(host).filter(|guest| guest.status.may_run())
     }
 
@@ -381,7 +413,7 @@ impl<'a> Facts<'a> {
         let mut bytes = 0;
         let mut millicores = 0;
         for guest in self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest)) {
-            if guest.status.may_run() || is_being_started(guest.vmid) {
+            if !guest.phase.is_stopped() || is_being_started(guest.vmid) {
                 bytes += guest.used_bytes.or(guest.memory_bytes).unwrap_or(0);
                 millicores += guest.cpu.map_or(0, |cpu| cpu.used_millicores);
             }

@@ -6,9 +6,10 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{Mac, Observation, ObservedGuest, RunState, Vmid};
+use spot_model::{Mac, Observation, ObservedGuest, Vmid};
 use spot_policy::GuestRule;
 
+use super::guest_phase::GuestPhase;
 use crate::ledger::{GuestRecord, GuestState, Ledger};
 
 /// How a guest came by its name.
@@ -41,7 +42,12 @@ pub struct Bearer {
 }
 
 impl Bearer {
-    pub fn of(vmid: Vmid, observed: &ObservedGuest, record: &GuestRecord) -> Bearer {
+    pub fn of(
+        vmid: Vmid,
+        observed: &ObservedGuest,
+        record: &GuestRecord,
+        seen: &Observation,
+    ) -> Bearer {
         let claim = if record.name_means.is_some() {
             Claim::Secondary
         } else if name_of(observed, record) == record.name.as_deref() {
@@ -50,12 +56,10 @@ impl Bearer {
             Claim::New
         };
 
-        // PVE starts a stopped VM for its backup.
-        let is_seen_running = observed.status == RunState::Running && !observed.locked_by_backup();
         let service = match record.last.as_ref().map(|last| &last.what) {
             Some(GuestState::Runs) => Service::Running,
             Some(GuestState::Stopped { .. }) => Service::Interrupted,
-            None if is_seen_running => Service::Running,
+            None if GuestPhase::of(vmid, observed, record, seen).is_running() => Service::Running,
             Some(GuestState::Off | GuestState::OffAfterRequest) | None => Service::Off,
         };
 
@@ -89,7 +93,7 @@ pub fn guest_named(seen: &Observation, ledger: &Ledger, name: &str) -> Option<Vm
         .filter_map(|(vmid, observed)| {
             let record = ledger.guest(*vmid);
             let has_the_name = !observed.template && name_of(observed, record) == Some(name);
-            has_the_name.then(|| Bearer::of(*vmid, observed, record))
+            has_the_name.then(|| Bearer::of(*vmid, observed, record, seen))
         })
         .collect();
 

@@ -32,7 +32,9 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
         guests_with_knock(facts).filter(|guest| original_of(facts, *guest).is_none()).collect();
     // If several guests have the same MAC address, the last one inserted below gets it. So those in
     // service are sorted last.
-    guests.sort_by_key(|guest| Reverse(Bearer::of(guest.vmid, guest.seen, guest.record).service));
+    guests.sort_by_key(|guest| {
+        Reverse(Bearer::of(guest.vmid, guest.seen, guest.record, facts.seen).service)
+    });
 
     let mut targets = BTreeMap::new();
     for guest in guests {

@@ -17,12 +17,13 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
+use super::guest_phase::GuestPhase;
 use super::order::Wish;
 use super::pause::condition_counts_since;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off_against;
 use crate::blocked;
-use crate::ledger::{ConditionRecord, Entry};
+use crate::ledger::{ConditionRecord, Entry, Ledger};
 
 /// A source may be restarted; after this long without a reading it is reported.
 const REPORTED_UNREAD_AFTER: Duration = Duration::from_secs(300);
@@ -191,7 +192,7 @@ pub fn awaited(facts: &Facts<'_>) -> BTreeSet<Condition> {
 
 /// The signals that only the rules of guests name, while none of those guests runs. They are not
 /// read, and what was known of them is forgotten.
-pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String> {
+pub fn of_stopped_guests(policy: &Policy, seen: &Observation, ledger: &Ledger) -> BTreeSet<String> {
     let mut signals: BTreeSet<&String> =
         policy.guest_conditions().map(|condition| &condition.signal).collect();
     let prices = policy.rules().iter().filter_map(|rule| rule.cheapest.as_ref());
@@ -203,8 +204,9 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
     }
 
     let matcher = policy.matcher();
-    let running = seen.guests.iter().filter(|(_, guest)| {
-        guest.status.may_run() && !guest.status.is_interrupted() && seen.is_member(&guest.host)
+    let running = seen.guests.iter().filter(|(vmid, guest)| {
+        let phase = GuestPhase::of(**vmid, guest, ledger.guest(**vmid), seen);
+        phase.may_be_up() && phase != GuestPhase::Restarting
     });
     for (vmid, guest) in running {
         let rule = matcher.rule(&GuestTraits::of(*vmid, guest));

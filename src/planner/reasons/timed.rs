@@ -34,7 +34,7 @@ pub fn why_down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 /// off. The guest waits until the condition no longer counts, as the host would have. Otherwise
 /// unsteady mains would start and stop it again and again.
 fn why_kept_down_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    if guest.status.may_run() {
+    if !guest.phase.is_stopped() {
         return None;
     }
 
@@ -117,9 +117,7 @@ pub fn why_stopped_by_signal(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Stri
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let was_started_manually_since =
             guest.record.started_manually && guest.record.runs().is_some_and(|run| run.at >= since);
-        let is_up = guest.status.may_run()
-            && facts.seen.is_member(&guest.host)
-            && !facts.ledger.has_request_for(guest.vmid);
+        let is_up = guest.phase.may_be_up() && !facts.ledger.has_request_for(guest.vmid);
 
         if was_started_manually_since {
             return None;
@@ -144,9 +142,7 @@ fn outside_its_windows(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     }
 
     // The guest has just started, and it is not known yet whether a person did that.
-    let has_just_started = guest.status.may_run()
-        && facts.seen.is_member(&guest.host)
-        && guest.record.runs().is_none();
+    let has_just_started = guest.phase.may_be_up() && guest.record.runs().is_none();
     let may_run = runs_until_next_window_ends(facts, guest)
         || has_notice_after_restart(facts, guest)
         || has_just_started

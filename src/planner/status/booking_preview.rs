@@ -164,7 +164,7 @@ impl Preview<'_> {
     fn stopped_guests(&self) -> Option<String> {
         let Preview { facts, host, .. } = *self;
         let stopped = facts.guests_on(host).filter(|guest| {
-            (guest.status.may_run() || guest.record.should_run())
+            (!guest.phase.is_stopped() || guest.record.should_run())
                 && self.is_down_with_host(guest.vmid)
         });
         let guests = list(stopped.map(|guest| format!("guest {}", guest.vmid)));
@@ -367,7 +367,7 @@ impl Preview<'_> {
         }
 
         // A guest that is stopped or pinned is not migrated.
-        if !guest.status.may_run() || guest.pinned() {
+        if guest.phase.is_stopped() || guest.pinned() {
             return true;
         }
         // Its rule prefers no other host, and lets the guest sleep with this one.

@@ -14,7 +14,7 @@ use crate::plan::Plan;
 use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::order::Wish;
 use crate::reasons::pause::pause_against;
-use crate::reasons::{Blocked, Facts, outage};
+use crate::reasons::{Blocked, Facts, GuestPhase, outage};
 
 /// How long a boot is assumed to take until one has been measured.
 const DEFAULT_BOOT_SECONDS: u64 = 180;
@@ -178,7 +178,8 @@ pub fn door_is_open(door: &Door, seen: &Observation, ledger: &Ledger, plan: &Pla
 /// Whether a guest runs. The status in PVE is used last, because PVE lists a guest as stopped for
 /// up to ten seconds after its start, while the start task ends at once.
 fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) -> bool {
-    if guest.status.is_suspended() {
+    let phase = GuestPhase::of(vmid, guest, ledger.guest(vmid), seen);
+    if matches!(phase, GuestPhase::Suspended | GuestPhase::Resuming | GuestPhase::ResumeFailed) {
         return false;
     }
 

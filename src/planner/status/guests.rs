@@ -13,6 +13,7 @@ use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Po
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, GuestUse, Plan};
+use crate::reasons::GuestPhase;
 use crate::reasons::dependencies::Dependencies;
 use crate::reasons::facts::is_pbs;
 
@@ -218,7 +219,8 @@ pub(super) fn guests(
     let mut views = Vec::new();
     for (&vmid, guest) in &seen.guests {
         let record = ledger.guests.get(&vmid);
-        let runs = !guest.template && guest.status.may_run();
+        let phase = GuestPhase::of(vmid, guest, ledger.guest(vmid), seen);
+        let runs = !guest.template && !phase.is_stopped();
         let mut stop_record = record.and_then(StoppedBySpotView::of);
         if stop_record.is_none() && !runs {
             stop_record = StoppedBySpotView::by_request(ledger, vmid);
@@ -238,10 +240,15 @@ pub(super) fn guests(
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
         let awaits_host = stop_record.is_some() && ledger.host(&guest.host).ready.is_none();
         let is_stale = runs && (seen.is_absent(&guest.host) || awaits_host);
-        let status: RunCode =
-            if is_stale { RunState::Unknown.word().into() } else { guest.status.word().into() };
+        let status = if phase.is_stopped() {
+            &RunState::Stopped
+        } else if is_stale {
+            &RunState::Unknown
+        } else {
+            &guest.status
+        };
         views.push(GuestView {
-            status,
+            status: status.word().into(),
             stop_record,
             left_off,
             asked,
@@ -279,7 +286,13 @@ pub fn stopped_guests(
         .guests
         .iter()
         .filter(|(vmid, guest)| !guest.template && !listed.contains(vmid))
-        .map(|(vmid, guest)| GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref()))
+        .map(|(vmid, guest)| {
+            let mut view = GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref());
+            if GuestPhase::of(*vmid, guest, ledger.guest(*vmid), seen).is_stopped() {
+                view.status = RunState::Stopped.word().into();
+            }
+            view
+        })
         .collect();
 
     with_needs(views, policy, seen, ledger)

@@ -18,7 +18,7 @@ use super::{
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
-use crate::reasons::watts;
+use crate::reasons::{GuestPhase, watts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostView {
@@ -407,10 +407,10 @@ impl StatusInputs<'_> {
         let draw =
             settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
         let blocks = self.plan.blocked.iter().filter(|block| block.host.as_ref() == Some(name));
-        let running = self
-            .seen
-            .guests_on(name)
-            .filter(|(_, guest)| !guest.template && guest.status.may_run());
+        let running = self.seen.guests_on(name).filter(|(vmid, guest)| {
+            let phase = GuestPhase::of(**vmid, guest, self.ledger.guest(**vmid), self.seen);
+            !guest.template && !phase.is_stopped()
+        });
 
         HostView {
             name: name.clone(),

@@ -12,7 +12,7 @@ use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, TaskKind, Vmid};
 use spot_planner::ledger::LeaseOrigin;
 use spot_planner::plan::outlasts_lease;
 use spot_planner::reasons::obstacle::migration_method;
-use spot_planner::reasons::{Blocker, Guest};
+use spot_planner::reasons::{Blocker, Guest, GuestPhase};
 
 use super::{Accepted, CommandContext, LeaseRequest};
 use crate::{CommandReply, GuestRef};
@@ -90,10 +90,7 @@ impl CommandContext<'_> {
 
         let mut accepted = self.lease(host, settings, lease_request, Some(vmid))?;
         let is_stopping = self.ledger.is_stopping(vmid) && lease_request.from.is_none();
-        let runs = guest.status == RunState::Running
-            && self.seen.is_member(&guest.host)
-            && !self.ledger.guest(vmid).is_stopped_in_backup(guest)
-            && !is_stopping;
+        let runs = self.phase_of(vmid, guest).is_running() && !is_stopping;
 
         if is_stopping {
             accepted
@@ -236,19 +233,18 @@ impl CommandContext<'_> {
             return Err(refused!("lies_frozen", guest = vmid, host));
         }
 
-        let runs = migrates_as_running(vmid, guest)?;
+        let phase = self.phase_of(vmid, guest);
+        if phase.needs_owner() {
+            return Err(odd_state(vmid, guest));
+        }
+
+        let runs = !phase.is_stopped();
         // Whether a container may restart depends only on its rule, everything else on its
         // configuration. If that is unknown, the plan reads it and reports the result.
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
-        let guest = Guest {
-            vmid,
-            seen: guest,
-            record,
-            rule: Some(rule),
-            door: None,
-            is_backup_server: false,
-        };
+        let guest =
+            Guest { rule: Some(rule), ..Guest::without_rule(vmid, guest, record, self.seen) };
         match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
             Err(why) if runs || rule_names_its_host => stays(Some(why.to_string().into())),
             Err(Blocker::Intrinsic(why)) => Err(refused!(
@@ -289,6 +285,10 @@ impl CommandContext<'_> {
         Ok(())
     }
 
+    fn phase_of(&self, vmid: Vmid, guest: &ObservedGuest) -> GuestPhase {
+        GuestPhase::of(vmid, guest, self.ledger.guest(vmid), self.seen)
+    }
+
     /// Whether the guest can run on that host at all.
     fn ensure_can_run_on(
         &self,
@@ -299,25 +299,10 @@ impl CommandContext<'_> {
         if let Some(drain) = self.ledger.host(host).drained() {
             return Err(refused!("drained", host, by = drain.by, guest = vmid));
         }
-        let is_in_odd_state = matches!(guest.status, RunState::Other(_))
-            && !guest.status.is_suspended()
-            && guest.busy_lock().is_none();
-        if is_in_odd_state && guest.host == *host && self.seen.is_member(host) {
+        if self.phase_of(vmid, guest).needs_owner() && guest.host == *host {
             return Err(odd_state(vmid, guest));
         }
         Ok(())
-    }
-}
-
-/// Whether a migration must treat the guest as running. A guest in an odd state is refused.
-fn migrates_as_running(vmid: Vmid, guest: &ObservedGuest) -> Result<bool, CommandReply> {
-    match &guest.status {
-        RunState::Running | RunState::Unknown => Ok(true),
-        RunState::Stopped => Ok(false),
-        status if status.is_suspended() => Ok(true),
-        // PVE starts a stopped VM for its backup, paused.
-        RunState::Other(_) if guest.busy_lock().is_some() => Ok(false),
-        RunState::Other(_) => Err(odd_state(vmid, guest)),
     }
 }
 

@@ -4,6 +4,7 @@
 use spot_messages::text;
 use spot_model::HostName;
 use spot_planner::ledger::{CommandNumber, Entry, Lease, LeaseOrigin, Pause};
+use spot_planner::reasons::GuestPhase;
 use spot_planner::reasons::pause::down_or_idle;
 
 use super::instructions::{Instruction, describe_lease, describe_pause, still_applies};
@@ -163,7 +164,8 @@ impl CommandContext<'_> {
     /// the lease would count as a request to start it.
     fn was_stopped_again(&self, lease: &Lease) -> bool {
         let Some(guest) = lease.guest else { return false };
-        let runs = self.seen.guests.get(&guest).is_some_and(|seen| seen.status.may_run());
+        let runs = GuestPhase::find(guest, self.seen, self.ledger)
+            .is_some_and(|phase| !phase.is_stopped());
         lease.origin == LeaseOrigin::Start && !runs && !self.ledger.guest(guest).should_run()
     }
 

@@ -9,6 +9,7 @@ use spot_model::{
     Vmid, VolumeKind,
 };
 use spot_planner::ledger::{Ledger, StopCause};
+use spot_planner::reasons::GuestPhase;
 
 use super::names::{NameKind, Names, further_bridges, is_technical, is_word};
 
@@ -23,9 +24,11 @@ pub(super) fn guest(
     names: &mut Names<'_>,
 ) -> Value {
     let stopped = ledger.guests.get(&vmid).and_then(|record| record.stopped());
+    let phase = GuestPhase::of(vmid, observed, ledger.guest(vmid), seen);
     let state = match (&observed.status, stopped.map(|(_, how)| how)) {
         (RunState::Stopped, Some(StopCause::Hibernated)) => "hibernated",
         (RunState::Stopped | RunState::Unknown, _) => "stopped",
+        (RunState::Other(_), _) if phase.is_stopped() => "stopped",
         (RunState::Running | RunState::Other(_), _) => "running",
     };
     let tags: Vec<String> = observed.tags.iter().map(|tag| names(NameKind::Tag, tag)).collect();

@@ -1,5 +1,5 @@
 # host2 is woken for the backup at 02:00, and its VM stays stopped. The backup takes until 10:00.
-# PVE shows the VM as running meanwhile. The status says why it has not started at 08:00.
+# The status says why the VM has not started at 08:00, and half an hour later the owner is warned.
 home: reference
 guests: [{ vmid: 201, kind: vm, name: films, host: host2, disks: [{ storage: nas }] }]
 backups: [{ id: nightly, schedule: "02:00", storage: nas, vmid: "201", lasts: 8h }]
@@ -18,4 +18,5 @@ events: []
 ends: Tue 10:30
 expect:
   - { at: "Tue 08:20", shown: [guest_locked], of: [201] }
+  - { at: "Tue 08:45", warned: [guest_waits], of: [201] }
   - { at: "Tue 10:15", running: { 201: host2 }, backed_up: [201] }

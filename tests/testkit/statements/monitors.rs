@@ -22,6 +22,8 @@ const AGREES_WITHIN: Duration = Duration::from_mins(2);
 const API_ASKED_EVERY: Duration = Duration::from_mins(10);
 /// A host that is still on this long after its power-off was requested has failed to power off.
 const POWERS_OFF_WITHIN: Duration = Duration::from_mins(15);
+/// A VM that does not run this long after its resume has lost its saved state.
+const RESUMES_WITHIN: Duration = Duration::from_mins(2);
 /// A play skips quiet turns, but `spot` needs some to ask a question and to read the answer.
 const TURNS_TO_NOTICE: u32 = 3;
 
@@ -212,7 +214,11 @@ fn of_guest(
     turn: &Turn<'_>,
 ) -> Option<String> {
     let vmid = guest.vmid;
-    let run = turn.world.guest(vmid)?.run;
+    let real = turn.world.guest(vmid)?;
+    let run = real.run;
+    let has_failed_to_resume = run == GuestRunState::Prelaunch
+        && real.lock.is_none()
+        && real.since + RESUMES_WITHIN < turn.world.now();
     let host_has_failed = matches!(host, Health::Lost | Health::FailsToWake);
 
     let what = match (monitor_answer(&vmid.to_string(), turn.published, None), run) {
@@ -224,12 +230,13 @@ fn of_guest(
         (MonitorAnswer::GuestIsOffOnPurpose(_), GuestRunState::Running) => {
             "says off, but the guest runs".into()
         }
-        (MonitorAnswer::GuestRuns(_), GuestRunState::Stopped) => {
+        (MonitorAnswer::GuestRuns(_), GuestRunState::Stopped | GuestRunState::Prelaunch) => {
             "says that a stopped guest runs".into()
         }
         _ if host_has_failed && guest.left_off.is_none() => {
             format!("says off on purpose, but its host: {host:?}")
         }
+        _ if has_failed_to_resume => "is 200, but the guest has failed to resume".into(),
         _ if cannot_start && host == Health::Fine => "is 200, but the guest cannot start".into(),
         _ => return None,
     };

@@ -24,7 +24,7 @@ pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'
     listed_partners(ctx, guest.vmid)
         .into_iter()
         .filter_map(|vmid| ctx.guest(vmid))
-        .filter(|partner| partner.status.may_run())
+        .filter(|partner| !partner.phase.is_stopped())
         .collect()
 }
 

@@ -23,7 +23,7 @@ const FAILING_FROM: u32 = 3;
 /// Whether no earlier harm stands against moving a guest to `target`.
 pub fn harm_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let Some(harm) = guest.record.harms.get(target) else { return Ok(()) };
-    if harm.is_of_live_state() && !guest.status.may_run() {
+    if harm.is_of_live_state() && guest.phase.is_stopped() {
         return Ok(());
     }
 

@@ -12,7 +12,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::backup_resume::jobs_of;
 use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
-use crate::reasons::{Blocked, DesiredState, PlanResult, Urgency, blocked, outage};
+use crate::reasons::{Blocked, DesiredState, GuestPhase, PlanResult, Urgency, blocked, outage};
 
 /// How often the configuration of a guest is read that may need a storage whose server sleeps.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
@@ -112,10 +112,10 @@ pub fn ask(ctx: &PlanContext<'_>) {
     for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
         for guest in ctx.guests_on(&storage.host) {
             // PVE reports nothing about a stopped VM during its backup.
-            if guest.record.is_stopped_in_backup(&guest) {
+            if matches!(guest.phase, GuestPhase::StoppedInBackup | GuestPhase::Unconfirmed) {
                 continue;
             }
-            if guest.status.may_run() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {
+            if guest.phase.may_be_up() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {
                 ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);
             } else if jobs_of(ctx, guest).next().is_some() {
                 // Its backup reads its disks, although it does not run.

@@ -36,7 +36,7 @@ const FACTS_OF_STAYING_GUEST_EVERY: Duration = Duration::from_hours(3);
 /// How a guest can leave its host, given its configuration and its rule, and whether its local
 /// disks are copied along.
 pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migration, bool)> {
-    let runs = guest.status.may_run();
+    let runs = !guest.phase.is_stopped();
     if runs && guest.kind == GuestKind::Ct {
         device_allows_stop(ctx, guest.vmid, None)?;
     }

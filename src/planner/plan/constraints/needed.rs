@@ -97,7 +97,7 @@ pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<It
 /// start, and shows a container as stopped while it migrates.
 pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let last_event = guest.record.last.as_ref().map(|last| last.at);
-    let may_run = guest.status.may_run()
+    let may_run = guest.phase.may_be_up()
         || guest.record.runs().is_some()
         || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
         || ctx.seen.start_of(guest.vmid, last_event).is_some_and(|task| task.running());

@@ -136,8 +136,7 @@ pub fn left_stopped(
         return Some(LeftStopped { why, remedy: start_it });
     }
 
-    let is_reported_running = needed.status == RunState::Running && ctx.seen.is_member(host);
-    if is_running(ctx, needed) || is_reported_running {
+    if is_running(ctx, needed) || needed.phase.is_running() {
         return None;
     }
 

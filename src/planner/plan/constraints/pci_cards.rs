@@ -125,7 +125,7 @@ fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmi
         .filter(|task| task.host == *host && task_holds_cards(ctx, task))
         .filter_map(|task| task.guest);
     let occupants: BTreeSet<_> = ctx
-        .running_on(host)
+        .occupying(host)
         .map(|guest| guest.vmid)
         .chain(ctx.guests_starting_on(host))
         .chain(with_task)

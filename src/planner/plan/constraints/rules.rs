@@ -8,7 +8,7 @@ use spot_policy::{OrElse, Otherwise};
 
 use crate::ledger::{AttemptKind, Failure};
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Facts, Guest, PlanResult, blocked, for_guest};
+use crate::reasons::{Blocked, Facts, Guest, GuestPhase, PlanResult, blocked, for_guest};
 
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
 /// its rule allows it or it has none, any other, the cheapest tier first.
@@ -59,19 +59,34 @@ pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestFacts>) -> bool {
         && facts.is_none_or(|facts| facts.blocks_hibernation().is_none())
 }
 
+/// Whether `spot` stopped a guest with one of its preferred hosts although `other` was on. The guest
+/// could not move there, so it is off as its rule says, and does not wait for `other`.
+pub fn is_off_by_its_rule(ctx: &PlanContext<'_>, guest: Guest<'_>, other: &HostName) -> bool {
+    let Some((stop, cause)) = guest.record.stopped() else { return false };
+
+    let may_sleep_here = guest.may_sleep_with_host()
+        && guest.rule.is_some_and(|rule| rule.prefer.contains(&guest.host));
+    let was_on = ctx.is_always_on(other)
+        || ctx.ledger.host(other).ready.is_some_and(|since| since <= stop.at);
+    *other != guest.host && may_sleep_here && cause.is_for_drain() && was_on
+}
+
 /// The block for a guest whose move or start on `host` has to wait.
 pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {
     blocked!("guest_waits", guest, why).host(host)
 }
 
 /// Blocks for now if the guest has this `lock`. Nobody is advised to remove the lock of a backup that
-/// is running.
+/// is running. A stopped VM counts as locked until PVE has reported the end of its backup.
 pub fn unlocked(ctx: &PlanContext<'_>, guest: Guest<'_>, lock: Option<&str>) -> PlanResult {
-    let Some(lock) = lock else { return Ok(()) };
-    if guest.locked_by_backup() && is_backup_running(ctx, &guest.host) {
+    let is_backed_up = match lock {
+        Some(_) => guest.locked_by_backup() && is_backup_running(ctx, &guest.host),
+        None => guest.phase == GuestPhase::StoppedInBackup,
+    };
+    if is_backed_up {
         return blocked!("guest_locked/backup", host = guest.host, guest = guest.vmid).temporary();
     }
-    locked(guest, lock).temporary()
+    lock.map_or(Ok(()), |lock| locked(guest, lock).temporary())
 }
 
 pub fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {

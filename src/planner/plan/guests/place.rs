@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use spot_messages::{BlockCode, phrase};
 use spot_model::request::{Migration, Move, Request};
-use spot_model::{GuestKind, HostName, RunState, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 
 use super::pacing::migrate;
 use super::preempt;
@@ -54,7 +54,7 @@ pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOut
             output.blocked.extend(start::report_host_off(ctx, reservations, guest));
             continue;
         }
-        let runs = guest.status == RunState::Running;
+        let runs = guest.phase.is_running();
         if ctx.left_alone(&guest.host) || (runs && ctx.is_being_drained(&guest.host)) {
             continue;
         }
@@ -435,7 +435,7 @@ fn better_placements<'w, 'a>(
 /// Whether another guest of its `apart` group runs on every better host.
 fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
     let group = preference.guest.apart();
-    let runs_in_group = |guest: Guest<'_>| guest.status.may_run() && guest.apart() == group;
+    let runs_in_group = |guest: Guest<'_>| !guest.phase.is_stopped() && guest.apart() == group;
     group.is_some()
         && preference.better.iter().all(|(host, _)| ctx.guests_on(host).any(runs_in_group))
 }

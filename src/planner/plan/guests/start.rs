@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{phrase, text};
 use spot_model::request::{Move, Request};
-use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
+use spot_model::{HostName, Question, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::pacing::migrate;
 use super::stopping::startup_order;
@@ -20,7 +20,7 @@ use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, Sto
 use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
-use crate::plan::constraints::rules::{backoff, guest_waits_block, unlocked};
+use crate::plan::constraints::rules::{backoff, guest_waits_block, is_off_by_its_rule, unlocked};
 use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
@@ -54,7 +54,7 @@ pub struct PendingStart<'a> {
 
 /// Whether a stopped guest should be started now.
 pub fn pending_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
-    if guest.status != RunState::Stopped {
+    if !guest.phase.is_stopped() {
         return None;
     }
     pending_start_for_itself(ctx, guest).or_else(|| {
@@ -280,11 +280,10 @@ pub fn report_host_off(
     }
 
     let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
-    let may_sleep_here = is_in_rule && guest.may_sleep_with_host();
     let target = guest
         .preferred_hosts()
         .iter()
-        .filter(|other| !(may_sleep_here && was_stopped_instead_of_moved(ctx, guest, other)))
+        .filter(|other| !is_off_by_its_rule(ctx, guest, other))
         .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, reservations, guest, other))?;
 
     let command = if is_in_rule {
@@ -297,19 +296,6 @@ pub fn report_host_off(
         if wake_failed { "does not come up".to_owned() } else { state_and_remedy(command) };
     let why = format!("it cannot move to {target} from {host}, which {is_off}");
     Some(guest_waits_block(vmid, host, why))
-}
-
-/// Whether `spot` stopped a guest with its host although `target` was on. The guest could not move
-/// there, so it is down as its rule says, and waits for nothing.
-fn was_stopped_instead_of_moved(
-    ctx: &PlanContext<'_>,
-    guest: Guest<'_>,
-    target: &HostName,
-) -> bool {
-    let Some((stop, cause)) = guest.record.stopped() else { return false };
-
-    let was_ready = ctx.ledger.host(target).ready.is_some_and(|since| since <= stop.at);
-    cause.is_for_drain() && (was_ready || ctx.is_always_on(target))
 }
 
 /// Moves a stopped guest to the host where it will start.
@@ -604,12 +590,8 @@ fn had_capacity(
         return false;
     };
 
-    let mut neighbours = ctx
-        .seen
-        .guests_on(host)
-        .filter(|(_, other)| other.status.may_run())
-        .map(|(other, _)| *other)
-        .chain(reservations.guests_bound_for(host));
+    let mut neighbours =
+        ctx.running_on(host).map(|other| other.vmid).chain(reservations.guests_bound_for(host));
     *how != StopCause::Died && neighbours.all(|other| other == vmid || beside.contains(&other))
 }
 

@@ -348,7 +348,7 @@ fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         if is_recorded_as_off
             && !will_be_started(ctx, guest)
             && is_missed(ctx, guest)
-            && matches!(guest.status, RunState::Stopped | RunState::Unknown)
+            && (guest.phase.is_stopped() || guest.status == RunState::Unknown)
         {
             blocked.push(blocked!("guest_off", guest = vmid).host(&guest.host));
         }
@@ -404,7 +404,7 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let is_too_short = desired.reasons.iter().any(invites_guests)
         && !desired.brings(guest.vmid, ctx.now)
         && !desired.reasons.iter().any(was_long_enough);
-    let could_move = guest.status.may_run() && !guest.pinned() && ctx.open_to_guests(host);
+    let could_move = !guest.phase.is_stopped() && !guest.pinned() && ctx.open_to_guests(host);
     if !is_too_short || !could_move {
         return None;
     }

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, phrase};
 use spot_model::request::Request;
-use spot_model::{HostName, Memory, RunState, Vmid};
+use spot_model::{HostName, Memory, Vmid};
 use spot_policy::MemoryReserve;
 
 pub use self::fitting::{Candidate, Placement, demand, first_cause, fit, place_all};
@@ -80,8 +80,7 @@ impl Reservations {
     /// Keeps room for stopped guests that should run on their present host and have no place yet.
     pub fn keep_for_waiting(&mut self, ctx: &PlanContext<'_>) {
         for guest in ctx.guests() {
-            let waits =
-                guest.status == RunState::Stopped && ctx.should_run(guest) && !guest.preemptible();
+            let waits = guest.phase.is_stopped() && ctx.should_run(guest) && !guest.preemptible();
             if waits && !self.guests.values().any(|placed| placed.contains(&guest.vmid)) {
                 self.reserve_memory(&guest.host, ctx.memory(guest).unwrap_or(0));
             }

@@ -25,7 +25,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, phrase};
 use spot_model::request::Migration;
-use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
+use spot_model::{GuestKind, HostName, Question, REPORTED_WITHIN, Vmid};
 use spot_policy::Otherwise;
 
 use self::otherwise::{
@@ -46,7 +46,7 @@ use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{missing_rule_remedy, stop_remedy, would_shutdown_help};
-use crate::reasons::{Blocked, Blocker, Guest, PlanResult, outage};
+use crate::reasons::{Blocked, Blocker, Guest, GuestPhase, PlanResult, outage};
 
 /// After this, a host's report counts as missing instead of still to come.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(300);
@@ -132,7 +132,7 @@ pub fn intrinsic_obstacle<'h>(
     if guest.preemptible() {
         return Some(NotMoved::BatchWork);
     }
-    if is_halted(guest) {
+    if guest.phase.is_stuck() {
         return Some(NotMoved::Obstacle(format!("is {} and cannot be moved", guest.status)));
     }
     if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
@@ -155,12 +155,6 @@ pub fn intrinsic_obstacle<'h>(
         .collect::<Vec<_>>()
         .join("; ");
     Some(if why.is_empty() { NotMoved::NoOtherHost } else { NotMoved::NoHostTakesIt(why) })
-}
-
-/// Whether a guest is in a state in which PVE neither migrates it nor shuts it down.
-fn is_halted(guest: Guest<'_>) -> bool {
-    let moves = guest.kind == GuestKind::Vm && guest.status.moves_live();
-    matches!(guest.status, RunState::Other(_)) && !moves
 }
 
 /// What a drain would report of a guest that is known to keep its host on.
@@ -379,13 +373,23 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
 fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     backoff(ctx, guest.vmid, &guest.host)?;
     unlocked(ctx, guest, guest.lock.as_deref())?;
-    match &guest.status {
-        RunState::Running => Ok(()),
-        RunState::Other(_) if !is_halted(guest) => Ok(()),
-        RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => Ok(()),
-        RunState::Stopped if must_leave(ctx, guest)?.is_some() => Ok(()),
-        RunState::Unknown => Err(unreported(ctx, guest)),
-        RunState::Other(_) | RunState::Stopped => block_for_its_state(guest).lasting(),
+    match guest.phase {
+        GuestPhase::Running | GuestPhase::Paused | GuestPhase::Suspended => Ok(()),
+        GuestPhase::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => Ok(()),
+        GuestPhase::Stopped if must_leave(ctx, guest)?.is_some() => Ok(()),
+        GuestPhase::Unreported | GuestPhase::OutOfReach => Err(unreported(ctx, guest)),
+        GuestPhase::PausedByTask
+        | GuestPhase::Restarting
+        | GuestPhase::Resuming
+        | GuestPhase::StoppedInBackup
+        | GuestPhase::Unconfirmed => {
+            ctx.set_timer(ctx.now + REPORTED_WITHIN);
+            let why = format!("PVE still reports it as {}", guest.status);
+            guest_waits_block(guest.vmid, &guest.host, why).temporary()
+        }
+        GuestPhase::ResumeFailed | GuestPhase::Halted | GuestPhase::Stopped => {
+            block_for_its_state(guest).lasting()
+        }
     }
 }
 

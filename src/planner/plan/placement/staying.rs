@@ -65,8 +65,7 @@ pub fn kept_for_others<'a>(
 
     let is_off = !ctx.seen.is_member(host);
     ctx.guests_on(host).find(|guest| {
-        let runs = !is_off && guest.status.may_run();
-        if !runs && !guest.record.should_run() {
+        if !guest.phase.may_be_up() && !guest.record.should_run() {
             return false;
         }
         if lasting_need(ctx, *guest, stays_on).is_none() {

@@ -188,8 +188,7 @@ pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
 
     let mut forecasts = Vec::new();
     for guest in ctx.guests() {
-        let may_run = guest.status != RunState::Stopped && ctx.seen.is_member(&guest.host);
-        if may_run && may_have_to_move(ctx.policy, guest) {
+        if guest.phase.may_be_up() && may_have_to_move(ctx.policy, guest) {
             ask_about(ctx, guest, &hosts_near_edge);
             forecasts.extend(for_guest(ctx, guest));
         }

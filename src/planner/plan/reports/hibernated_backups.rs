@@ -58,7 +58,7 @@ pub fn foreseen(ctx: &PlanContext<'_>, voters: &VoteOutlook, job: &BackupJob) ->
             let by_rule = guest.rule.is_some_and(|rule| rule.otherwise.hibernates())
                 && pve_hibernates(guest, guest.facts(ctx.seen));
             let will_hibernate = by_rule
-                && guest.status.may_run()
+                && !guest.phase.is_stopped()
                 && for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
                 && !voters.voters_at(ctx.policy, at).contains(&&guest.host);
             if !guest.is_hibernated() && !will_hibernate {

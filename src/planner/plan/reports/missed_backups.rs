@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::list;
-use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
+use spot_model::{BackupJob, HostName, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
@@ -181,10 +181,7 @@ fn is_moved_from(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bo
         return has_left && guest.preferred_hosts().contains(host);
     }
     // Without its configuration, nothing is known of what may keep the guest in place.
-    ctx.seen.is_member(host)
-        && guest.status == RunState::Running
-        && guest.facts(ctx.seen).is_some()
-        && for_guest(ctx, guest).is_none()
+    guest.phase.is_running() && guest.facts(ctx.seen).is_some() && for_guest(ctx, guest).is_none()
 }
 
 /// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for
@@ -310,7 +307,7 @@ fn server_drained(
     }
 
     let guest = servers_of(ctx, storage)
-        .filter(|guest| guest.status == RunState::Stopped)
+        .filter(|guest| guest.phase.is_stopped())
         .find(|server| server.host == *host)?
         .vmid;
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
@@ -464,10 +461,7 @@ fn disks_asleep(
             guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
         };
         let users: Vec<_> = ctx.guests_on(&storage.host).filter(is_on_it).collect();
-        if users.iter().any(|user| {
-            user.record.runs().is_some()
-                || (user.status == RunState::Running && !user.locked_by_backup())
-        }) {
+        if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
             return None;
         }
 
@@ -514,7 +508,7 @@ fn guests_asleep(
 
 /// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.
 fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let is_down_already = !ctx.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
+    let is_down_already = !guest.phase.may_be_up();
     is_down_already || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
 }
 
@@ -527,7 +521,8 @@ fn with_name(guest: Guest<'_>) -> String {
 #[cfg(test)]
 mod tests {
     use spot_model::{
-        BackupSelection, GuestKind, Moment, Observation, ObservedGuest, ObservedHost, Vmid,
+        BackupSelection, GuestKind, Moment, Observation, ObservedGuest, ObservedHost, RunState,
+        Vmid,
     };
     use spot_policy::text::{PolicyFile, read};
 

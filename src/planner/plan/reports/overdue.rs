@@ -1,17 +1,18 @@
 //! Reports each guest that should run but does not, ten minutes after its host was ready, with a
-//! remedy. A guest whose start has failed is also reported while that start is tried again.
+//! remedy. A guest whose start has failed is also reported while that start is tried again, and
+//! so is a VM that has failed to resume from hibernation.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::text;
-use spot_model::{HostName, Vmid};
+use spot_model::{HostName, REPORTED_WITHIN, Vmid};
 
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::rules::{guest_waits_block, recent_failure, unlocked};
+use crate::plan::constraints::rules::{guest_waits_block, is_off_by_its_rule, recent_failure};
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::reasons::{Blocked, Guest};
+use crate::reasons::{Blocked, Guest, GuestPhase, GuestScope, Reason, ReasonSource, blocked};
 
 /// A guest without obstacles starts within this time.
 const GUEST_START_TIMEOUT: Duration = Duration::from_secs(600);
@@ -37,11 +38,12 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
             if under_way.contains(&guest.vmid) {
                 block_if_retried(ctx, guest)
             } else if ctx.should_run(guest) {
-                block_if_backed_up(ctx, guest).or_else(|| block_if_overdue(ctx, guest))
+                block_if_overdue(ctx, guest)
             } else {
                 None
             }
         })
+        .chain(ctx.guests().filter_map(|guest| block_if_resume_failed(ctx, guest)))
         .collect()
 }
 
@@ -54,17 +56,13 @@ fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     Some(guest_waits_block(guest.vmid, &guest.host, why))
 }
 
-/// A stopped VM seems to run during its backup. No start is planned for it, so no other stage says
-/// what it waits for.
-fn block_if_backed_up(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let seems_to_run = guest.status.may_run() && ctx.seen.is_member(&guest.host);
-    if !seems_to_run || !guest.record.is_stopped_in_backup(&guest) {
-        return None;
+/// Only a hard stop helps a VM that has lost its saved state, and that is left to its owner.
+fn block_if_resume_failed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    if guest.phase == GuestPhase::Resuming {
+        ctx.set_timer(ctx.now + REPORTED_WITHIN);
     }
-    host_that_wants(ctx, guest)?;
-
-    let blocker = unlocked(ctx, guest, guest.lock.as_deref()).err()?;
-    blocker.blocked().cloned()
+    (guest.phase == GuestPhase::ResumeFailed)
+        .then(|| blocked!("guest_left_paused/resume", host = guest.host, guest = guest.vmid))
 }
 
 /// Every guest that should run now and does not, whatever the cause, with the host that wants it.
@@ -83,8 +81,7 @@ pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
 
 /// The host that waits for a guest which does not run, and since when.
 fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    let runs = guest.status.may_run() && ctx.seen.is_member(&guest.host);
-    if runs || guest.preemptible() {
+    if guest.phase.may_be_up() || guest.preemptible() {
         return None;
     }
 
@@ -132,10 +129,26 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
     guest.preferred_hosts().iter().chain([&guest.host]).find_map(|host| {
         let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
-        let reasons = desired
-            .reasons
-            .iter()
-            .filter(|reason| reason.brings(guest.vmid) && !reason.is_from_maintenance(ctx.ledger));
+        let reasons =
+            desired.reasons.iter().filter(|reason| expects_guest(ctx, guest, host, reason));
         Some((host.clone(), reasons.map(|reason| reason.since).min()?))
     })
+}
+
+/// Whether `guest` should be running by now because of this reason of `host`.
+fn expects_guest(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    host: &HostName,
+    reason: &Reason,
+) -> bool {
+    // A backup delays nothing as long as the window has not opened.
+    let is_early = reason.source == ReasonSource::Ahead && guest.locked_by_backup();
+    let is_off_on_purpose =
+        reason.guests == GuestScope::All && is_off_by_its_rule(ctx, guest, host);
+
+    reason.brings(guest.vmid)
+        && !reason.is_from_maintenance(ctx.ledger)
+        && !is_early
+        && !is_off_on_purpose
 }

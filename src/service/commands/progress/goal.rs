@@ -2,8 +2,9 @@
 
 use spot_messages::{BlockCode, phrase};
 use spot_model::request::Move;
-use spot_model::{HostName, RunState, TaskKind, Vmid};
+use spot_model::{HostName, TaskKind, Vmid};
 use spot_planner::plan::HostState;
+use spot_planner::reasons::GuestPhase;
 use spot_planner::status::{CommandView, CommandWant};
 
 use super::TurnSnapshot;
@@ -33,22 +34,22 @@ impl TurnSnapshot<'_> {
 
     fn guest_runs(&self, vmid: Vmid, host: &HostName) -> Option<GoalReached> {
         let guest = self.seen.guests.get(&vmid)?;
+        let record = self.ledger.guest(vmid);
         let seems_to_run =
-            guest.host == *host && guest.status == RunState::Running && self.seen.is_member(host);
+            guest.host == *host && GuestPhase::of(vmid, guest, record, self.seen).is_running();
         // The guest runs a moment before its start is complete.
         let is_being_placed = self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
         if !seems_to_run || is_being_placed || self.ledger.is_stopping(vmid) {
             return None;
         }
 
-        // A guest also seems to run during its backup, and while its start fails.
+        // A guest also seems to run while its start fails.
         let has_doubtful_start = self.seen.tasks.iter().any(|task| {
             task.guest == Some(vmid)
                 && task.kind == TaskKind::Start
                 && task.succeeded() != Some(true)
         });
-        let record = self.ledger.guest(vmid);
-        if record.is_stopped_in_backup(guest) || (has_doubtful_start && record.runs().is_none()) {
+        if has_doubtful_start && record.runs().is_none() {
             return None;
         }
 
@@ -60,8 +61,14 @@ impl TurnSnapshot<'_> {
             return None;
         }
 
-        let guests: Vec<String> =
-            self.running_guests(host).map(|guest| format!("guest {guest}")).collect();
+        let guests: Vec<String> = self
+            .occupying_guests(host)
+            .filter(|guest| {
+                GuestPhase::find(*guest, self.seen, self.ledger)
+                    .is_some_and(|phase| !phase.is_stopped() && !phase.is_stuck())
+            })
+            .map(|guest| format!("guest {guest}"))
+            .collect();
         let sentence = if guests.is_empty() {
             phrase!(COMMANDS, "reached/serves", host)
         } else {
@@ -91,7 +98,7 @@ impl TurnSnapshot<'_> {
         // Another host may first have to replace its votes.
         let is_needed_for_votes =
             self.blocks_of(command).any(|block| block.code == BlockCode::VotesShort);
-        if !state.serves() || self.running_guests(host).next().is_some() || is_needed_for_votes {
+        if !state.serves() || self.occupying_guests(host).next().is_some() || is_needed_for_votes {
             return None;
         }
 
@@ -99,7 +106,7 @@ impl TurnSnapshot<'_> {
         Some(GoalReached { sentence: self.with_remains(host, sentence), is_final: false })
     }
 
-    fn running_guests(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+    fn occupying_guests(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
         self.seen
             .guests_on(host)
             .filter(|(_, guest)| !guest.template && guest.status.may_run())

@@ -358,7 +358,7 @@ fn hosts_of_apart_groups(
         .collect();
 
     for guest in ctx.guests() {
-        if candidate_ids.contains(&guest.vmid) || !guest.status.may_run() {
+        if candidate_ids.contains(&guest.vmid) || guest.phase.is_stopped() {
             continue;
         }
         if let Some(name) = guest.apart().cloned() {

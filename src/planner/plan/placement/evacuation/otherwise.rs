@@ -5,7 +5,6 @@ use std::fmt::Display;
 
 use jiff::Timestamp;
 use spot_messages::{Text, phrase, text};
-use spot_model::RunState;
 use spot_policy::Otherwise;
 
 use super::Departure;
@@ -81,7 +80,7 @@ pub(super) fn apply_otherwise(
     let vmid = guest.vmid;
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
-        if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
+        if guest.phase.needs_owner() {
             return block_for_its_state(guest).lasting();
         }
         if let Err(blocker) = device_allows_stop(ctx, vmid, Some(&guest.host)) {

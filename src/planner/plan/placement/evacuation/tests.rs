@@ -12,6 +12,7 @@ use spot_model::{
 use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
 use super::{Departure, Reservations, departure_without_target, departures};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
+use crate::plan::placement::staying::stuck_guest;
 use crate::plan::{PlanContext, PreviousTurn, new_draft};
 use crate::reasons::{Blocker, PlanResult};
 
@@ -269,5 +270,24 @@ fn a_shutdown_carries_its_cause() {
     ] {
         let found = cause_of_shutdown(&guest, keys);
         assert!(found.contains(cause), "{keys}: {found}");
+    }
+}
+
+#[test]
+fn a_backup_does_not_make_a_vm_keep_its_host_on_in_the_forecast() {
+    let keeps_host_on = |guest: &TestGuest| {
+        let stuck = |ctx: &PlanContext<'_>| match stuck_guest(ctx, &"host2".into()) {
+            Some(_) => Err(Blocker::lasting("it stays".to_owned())),
+            None => Err(Blocker::AwaitingData),
+        };
+        outcome(guest, "otherwise: shutdown", stuck) == KeepsHostOn
+    };
+
+    for status in ["prelaunch", "paused"] {
+        let mut vm = guest(GuestKind::Vm, status);
+        assert!(keeps_host_on(&vm), "{status}");
+
+        vm.observed.lock = Some("backup".into());
+        assert!(!keeps_host_on(&vm), "{status}, in a backup");
     }
 }

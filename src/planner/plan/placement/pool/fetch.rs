@@ -49,7 +49,7 @@ fn reason_to_hand_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<Reason>
 
     requests::waiting_on(ctx, host).find_map(|(to, lease)| {
         let guest = ctx.guest(lease.guest?)?;
-        let would_be_down = !guest.status.may_run() || guest.may_sleep_with_host();
+        let would_be_down = guest.phase.is_stopped() || guest.may_sleep_with_host();
         let is_overruled = record.down_since() > Some(lease.since)
             || ctx.ledger.test_wakes.contains_key(host)
             || outage::affecting(ctx, host, Some(guest)).is_some();

@@ -468,7 +468,7 @@ impl ForeseenStay {
 impl GuestElsewhere {
     fn of(ctx: &PlanContext<'_>, holder: &HostName, booking: &Lease) -> Option<GuestElsewhere> {
         let guest = ctx.guest(booking.guest?)?;
-        let runs = guest.status.may_run();
+        let runs = !guest.phase.is_stopped();
         let is_evacuated = !guest.may_sleep_with_host()
             || guest.preferred_hosts().iter().any(|host| ctx.is_always_on(host));
         if requests::is_host_certain(ctx, holder, booking) || (runs && is_evacuated) {
