@@ -20,6 +20,7 @@ mod hosts;
 mod interruptions;
 mod links;
 mod namesakes;
+mod out_of_reach;
 mod outcome;
 mod proofs;
 mod quorum_sources;

@@ -44,6 +44,7 @@ mod off_booking;
 mod off_times;
 mod on_cause;
 mod on_periods;
+mod out_of_reach;
 mod pause;
 mod plugs;
 mod qdevice;
@@ -96,6 +97,7 @@ pub use not_moved::NotMoved;
 pub use off_booking::OffBooking;
 pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
+pub use out_of_reach::{BeforeLoss, SavedRun};
 pub use pause::{Pause, PausedBy};
 pub use plugs::{CutPlug, CutPlugs};
 pub use qdevice::{CountQDevice, QDevice};
@@ -171,6 +173,9 @@ pub struct Ledger {
     pub hosts: BTreeMap<HostName, HostRecord>,
     #[serde(with = "pairs")]
     pub guests: CowArc<BTreeMap<Vmid, GuestRecord>>,
+    /// What ran on each lost host, which may only be out of reach.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub before_loss: BTreeMap<HostName, BeforeLoss>,
     /// Hosts with a test wake in progress, and since when.
     #[serde(rename = "proving")]
     pub test_wakes: BTreeMap<HostName, Timestamp>,

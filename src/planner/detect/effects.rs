@@ -18,7 +18,7 @@ use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
 use super::links::link_speeds;
-use super::usual_hours;
+use super::{out_of_reach, usual_hours};
 use crate::ledger::{
     AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
     Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
@@ -61,12 +61,14 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
             let mut effects = effects_of_leave(ledger, host, off, *config_version);
+            effects.extend(out_of_reach::effect_of_leave(ledger, host, off));
             effects.extend(forget_guests_that_left_for_test(ledger, host));
             effects
         }
         Entry::HostUp { host, booted, how, until } => {
             let mut effects: Vec<_> =
                 effect_of_boot(ledger, host, *how, *booted).into_iter().collect();
+            effects.extend(out_of_reach::effect_of_return(ledger, at, host, *booted));
             if let Some(until) = until {
                 let since = if *how == BootCause::Found { at } else { *booted };
                 effects.push(lease_for_switching_on(ledger, host, *how, since, *until));
@@ -192,7 +194,7 @@ fn effects_of_guest_start(
     effects
 }
 
-/// The guests that ran on a host stop with it.
+/// The guests that ran on a host count as stopped with it, unless it returns without a boot.
 fn effects_of_leave(
     ledger: &Ledger,
     host: &HostName,

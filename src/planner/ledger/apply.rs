@@ -339,6 +339,12 @@ impl Ledger {
             Effect::WentDown(host, went_down_at, guests) => {
                 self.stopped_with_host(went_down_at, &host, &guests)
             }
+            Effect::OutOfReach(host, before) => {
+                self.before_loss.insert(host, before);
+            }
+            Effect::BackInReach(host, kept_running, postponement) => {
+                self.back_in_reach(&host, &kept_running, postponement)
+            }
             Effect::BroughtUp(guest, brought_up) => self.guest_mut(guest).brought_up = brought_up,
             Effect::StartedOnRequest(guest, on_request) => {
                 self.guest_mut(guest).started_on_request = on_request

@@ -86,6 +86,10 @@ impl super::Ledger {
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
 
+        for before in self.before_loss.values_mut() {
+            correction.shift([&mut before.lost_at]);
+            correction.shift(before.runs.iter_mut().map(|run| &mut run.start.at));
+        }
         for operation in self.operations.values_mut() {
             correction.shift_operation(operation);
         }

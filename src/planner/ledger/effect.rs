@@ -7,10 +7,12 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
+use super::entry::Postponement;
 use super::failure::AttemptKind;
 use super::guest::{BroughtUp, RunOrigin};
 use super::host::OffRecord;
 use super::lease::Lease;
+use super::out_of_reach::BeforeLoss;
 use super::pause::Pause;
 
 /// One further change to the ledger. A variant carries the new value, not a rule to compute it.
@@ -33,6 +35,10 @@ pub enum Effect {
     LinkSpeed(HostName, u64),
     /// These guests stopped with their host.
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
+    /// A host is lost, but its guests may still be running.
+    OutOfReach(HostName, BeforeLoss),
+    /// A lost host is back. These guests have kept running, and its sleep is still postponed.
+    BackInReach(HostName, BTreeSet<Vmid>, Option<Postponement>),
     BroughtUp(Vmid, Option<BroughtUp>),
     StartedOnRequest(Vmid, bool),
     RunOrigin(Vmid, Option<RunOrigin>),

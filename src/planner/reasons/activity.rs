@@ -12,13 +12,14 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{
     Answer, Cpu, GuestActivity, GuestKind, HostName, LoadRecord, LoadSample, LoadStretch,
-    Observation, Question, RunState, Tier, Vmid,
+    Observation, Question, Tier, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
 
 use super::facts::{DoorKind, Facts, Guest};
+use super::guest_phase::GuestPhase;
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
-use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, Sending};
+use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, Sending, StopCause};
 
 /// A host or guest that has just come up is busy with its own start: that alone is neither use nor
 /// idleness.
@@ -343,6 +344,7 @@ fn next_guest_record(
     previous: LoadRecord,
     min_sent_rate: Option<u64>,
 ) -> LoadRecord {
+    let previous = ended_with_host(facts, guest, &previous).unwrap_or(previous);
     let sample = guest_sample(facts, guest, &previous, min_sent_rate);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
         load::after_load_at_start(previous, facts.now)
@@ -350,6 +352,22 @@ fn next_guest_record(
         load::after_sample(previous, sample, facts.now)
     };
     with_backup(record, guest)
+}
+
+/// The record of a guest that was out of reach, once it is known to have stopped with its host. Its
+/// use has ended then, and must not count for its next run.
+fn ended_with_host(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    previous: &LoadRecord,
+) -> Option<LoadRecord> {
+    let Some((stop, StopCause::WithHost)) = guest.record.stopped() else { return None };
+    if previous.sample != LoadSample::Unmeasured || facts.ledger.may_still_run(guest.vmid) {
+        return None;
+    }
+
+    let last_use = previous.last_use.map(|at| LastUse::Ended(at.min(stop.at)));
+    Some(record_from_journal(last_use, facts.now))
 }
 
 /// The record with the beginning or the end of a backup that hides the load of a running guest.
@@ -415,7 +433,11 @@ fn guest_sample(
     previous: &LoadRecord,
     min_sent_rate: Option<u64>,
 ) -> LoadSample {
-    let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
+    if facts.ledger.may_still_run(guest.vmid) {
+        return LoadSample::Unmeasured;
+    }
+
+    let is_off = guest.record.runs().is_none() || guest.phase.is_stopped();
     // A shutdown loads the processors, too.
     let is_stopping = facts
         .ledger
@@ -467,7 +489,8 @@ fn load_sample(
     previous: &LoadRecord,
     min_sent_rate: Option<u64>,
 ) -> LoadSample {
-    if guest.status == RunState::Unknown || is_being_copied(facts, guest) {
+    let is_unseen = matches!(guest.phase, GuestPhase::Unreported | GuestPhase::OutOfReach);
+    if is_unseen || is_being_copied(facts, guest) {
         return LoadSample::Unmeasured;
     }
     let Some(cpu) = guest.cpu else { return LoadSample::Unmeasured };

@@ -9,7 +9,7 @@ use spot_model::{
     shutting_down,
 };
 
-use super::OLD_STATE_SHOWN_FOR;
+use super::{FIRST_REPORT_WITHIN, OLD_STATE_SHOWN_FOR};
 use crate::detect::interruptions::EXPLAINS_STOP_FOR;
 use crate::detect::{ChangeDetector, REPORT_KEPT_FOR, usual_hours};
 use crate::ledger::{AttemptKind, Entry, GuestState, LATE_STOP_WITHIN, LastGuestEvent, StopCause};
@@ -53,6 +53,10 @@ impl ChangeDetector<'_> {
             return starts_again(self.cause_of_requested_stop(guest, host, None));
         }
 
+        if self.may_have_stopped_out_of_reach(host, last) {
+            return starts_again(StopCause::WithHost);
+        }
+
         // A host without a report may have lost power and booted between two observations.
         let host_has_reported =
             self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
@@ -61,6 +65,14 @@ impl ChangeDetector<'_> {
         }
         let why = "it was shut down from inside, or died".to_owned();
         Some(self.manual_stop_entry(guest, self.at, why))
+    }
+
+    /// Whether `host` was out of reach after the `start` of a guest, and has only just returned. A
+    /// guest that is found stopped then may have died of the same failure.
+    fn may_have_stopped_out_of_reach(&self, host: &HostName, start: &LastGuestEvent) -> bool {
+        let record = self.ledger.host(host);
+        record.since > Some(start.at)
+            && record.ready.is_none_or(|ready| self.at < ready + FIRST_REPORT_WITHIN)
     }
 
     /// The entry for a guest that somebody else has `stopped` at that time.
@@ -264,7 +276,7 @@ impl ChangeDetector<'_> {
         let mut running: BTreeSet<Vmid> = self
             .seen
             .guests_on(host)
-            .filter(|(_, observed)| observed.status.may_run())
+            .filter(|(vmid, observed)| !self.phase_of(**vmid, observed).is_stopped())
             .map(|(vmid, _)| *vmid)
             .collect();
         running.insert(guest);
