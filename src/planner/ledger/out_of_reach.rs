@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::entry::{Postponement, StopCause};
+use super::entry::{Postponement, ScriptRun, StopCause};
 use super::failure::{AttemptKind, Failure};
 use super::guest::{EarlierRun, GuestRecord, LastGuestEvent};
 use super::maintenance::MaintenanceRun;
@@ -32,6 +32,7 @@ pub struct SavedRun {
     is_resumed: bool,
     earlier_run: Option<EarlierRun>,
     maintenance: Option<MaintenanceRun>,
+    script_run: Option<ScriptRun>,
     not_moved: Option<NotMoved>,
     failures: BTreeMap<AttemptKind, Failure>,
 }
@@ -45,6 +46,7 @@ impl SavedRun {
             is_resumed: record.is_resumed,
             earlier_run: record.earlier_run,
             maintenance: record.maintenance.clone(),
+            script_run: record.script_run,
             not_moved: record.not_moved.clone(),
             failures: record.failures.clone(),
         })
@@ -55,6 +57,7 @@ impl SavedRun {
         record.is_resumed = self.is_resumed;
         record.earlier_run = self.earlier_run;
         record.maintenance = self.maintenance;
+        record.script_run = self.script_run;
         record.not_moved = self.not_moved;
         record.failures.extend(self.failures);
     }
