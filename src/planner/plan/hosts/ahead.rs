@@ -341,6 +341,12 @@ fn entry_of_beginning_wake(
     }
 
     let estimate = estimate(ctx, host, settings)?;
+    // The estimate knows no windows with `when:`. If the wake is for one of those, the fixed lead
+    // would keep the host on until its next other window.
+    if reasons.iter().all(|reason| reason.since < estimate.opens) {
+        return None;
+    }
+
     Some(Entry::WakeEstimated {
         host: host.clone(),
         policy: estimate.policy,
