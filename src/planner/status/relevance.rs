@@ -68,11 +68,12 @@ impl HostView {
     }
 
     /// The end of `reason` for a screen. That of a manual start is left out if the host stays on
-    /// all week, as it does for a guest that may not be stopped.
+    /// all week, as it does for a guest that may not be stopped. So is that of a pause for
+    /// idleness, which does not keep the host off: the quorum or a signal may wake it before.
     pub fn shown_end(&self, reason: &ReasonView) -> Option<Timestamp> {
         let changes_nothing =
             reason.code == ReasonCode::GuestByHand && self.next_switch == Some(NextSwitch::StaysOn);
-        reason.until.filter(|_| !changes_nothing)
+        reason.until.filter(|_| !changes_nothing && reason.code != ReasonCode::Idle)
     }
 
     /// Whether the host is certain to turn off or on when `reason` ends.

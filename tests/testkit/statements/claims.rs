@@ -47,7 +47,10 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
             .iter()
             .filter(|window| window.host == host.name)
             .map(|window| window.opens);
-        let end = host.why().filter(|reason| reason.keeps_off()).and_then(holds_until);
+        let end = host
+            .why()
+            .filter(|reason| reason.keeps_off())
+            .and_then(|pause| holds_until(host, pause));
         times.push((Kind::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
 
@@ -73,9 +76,9 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
 }
 
 /// The end of a pause, or the earlier time from which its sentence says that the host can be woken.
-fn holds_until(pause: &ReasonView) -> Option<Timestamp> {
+fn holds_until(host: &HostView, pause: &ReasonView) -> Option<Timestamp> {
     let named = pause.sentence.split([' ', ')']).filter_map(|word| word.parse::<Timestamp>().ok());
-    Some(named.fold(pause.until?, Ord::min))
+    Some(named.fold(host.shown_end(pause)?, Ord::min))
 }
 
 /// The end of a host's last reason, if that is a window and closes within half an hour.

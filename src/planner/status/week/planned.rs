@@ -233,7 +233,7 @@ impl<'p> Outlook<'p> {
                 MinOn { shown: terms.min_on, reaches: terms.min_on.saturating_sub(BOOT_VARIES_BY) }
             }
             Ending::Late => {
-                claims.extend(uncertain::delays(self.policy, outlook, &claims, &self.times));
+                claims.extend(uncertain::overruns(outlook, &claims, &self.times));
                 let overrun = terms.overrun.map(|overrun| overrun.at_most).unwrap_or_default();
                 let whole = self.times.end.duration_since(self.times.start).unsigned_abs();
                 let shown = terms.min_on.max(terms.hooks_after_boot) + overrun.min(whole);
@@ -267,6 +267,7 @@ impl<'p> Outlook<'p> {
         let may_need_no_vote = self.votes.is_provisional && assumption.is_hindered;
         if !may_need_no_vote {
             claims.extend(self.vote_claims(host, &own, &variant.voters));
+            claims.extend(self.notice_of_present_voter(host, &own, &variant.voters));
         }
 
         if let Some(end) = outlook.end_of_min_on {
@@ -305,14 +306,26 @@ impl<'p> Outlook<'p> {
             }
 
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
-            // A host that was told to go off does so without further notice.
-            if !own.is_paused_at(times.end) {
-                let passed = phrase!(REASONS, "vote_passed");
-                let notice = times.end..times.end + NOTICE_BEFORE_SLEEP;
-                claims.push(OnClaim::new(notice, OnKind::Switching, &passed, Wakes::Never));
-            }
+            claims.extend(notice_after_vote(own, times.end));
         }
         claims
+    }
+
+    /// The notice of a host that is on only for its vote, and is about to pass it on.
+    fn notice_of_present_voter(
+        &self,
+        host: &HostName,
+        own: &OwnHours<'_>,
+        voters: &[(HostName, Timestamp, Timestamp)],
+    ) -> Option<OnClaim> {
+        let now = self.times.start;
+        let is_relieved = self.votes.present_voters().any(|voter| voter == host)
+            && own.at(now).next().is_none()
+            && !voters.iter().any(|(voter, from, _)| voter == host && *from == now);
+        // A stand-in gets none if its own reasons have only just ended, which is not known here.
+        let may_leave_at_once =
+            self.votes.is_stand_in(host) && own.assumption.ending == Ending::Early;
+        if is_relieved && !may_leave_at_once { notice_after_vote(own, now) } else { None }
     }
 
     /// Whether `host` goes off as soon as its turn with the vote ends at `vote_end`, instead of
@@ -369,7 +382,7 @@ impl<'p> Outlook<'p> {
             for (from, until) in (HostHours { host: host.clone(), periods }).spans() {
                 // A wake of the user is new demand, which takes priority over a plain `spot down`.
                 let pauses: Vec<_> = if outlook.is_on && from == self.times.start {
-                    server.pauses_if(assumption).collect()
+                    server.kept_off_if(assumption).collect()
                 } else {
                     server.pauses_against_demand_if(assumption).collect()
                 };
@@ -390,4 +403,12 @@ impl<'p> Outlook<'p> {
         }
         claims
     }
+}
+
+/// The half hour after a vote has `ended`. A host that was told to go off gets none.
+fn notice_after_vote(own: &OwnHours<'_>, ended: Timestamp) -> Option<OnClaim> {
+    let sentence = phrase!(REASONS, "vote_passed");
+    let notice = ended..ended + NOTICE_BEFORE_SLEEP;
+    (!own.is_paused_at(ended))
+        .then(|| OnClaim::new(notice, OnKind::Switching, &sentence, Wakes::Never))
 }

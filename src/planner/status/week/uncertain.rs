@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_messages::{BlockCode, ReasonCode, phrase};
 use spot_model::{BackupRun, BackupStage, HostName};
 use spot_policy::calendar::Opening;
@@ -14,12 +15,14 @@ use super::claims::OnClaim;
 use crate::ledger::{OnKind, SHORTEST_SLEEP};
 use crate::plan::outlook::settings::{ScheduleTerms, WindowCertainty};
 use crate::plan::outlook::{ForeseenStay, HostOutlook, StaySource, Trust};
-use crate::plan::own_hours::Wakes;
+use crate::plan::own_hours::{Wakes, own_reasons};
 use crate::plan::{SHORTEST_VOTE_TURN, SleepVerdict};
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{BlockView, HostView, Published, StateCode, Status};
 
 const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
+/// PVE's timers for scrubs and renewals have done their work this long after midnight.
+const UPKEEP_NIGHT: Duration = Duration::from_mins(6 * 60 + 15);
 /// The most backups, or windows that depend on a signal or on prices, that are shown for one rule.
 const STAYS_AT_MOST: usize = 1_000;
 
@@ -55,18 +58,22 @@ pub(super) fn add_from_policy(
         }
     }
 
-    add_later_waits(outlook, policy, host, backups, times);
+    if outlook.has_unknown_upkeep {
+        outlook.stays.extend(possible_upkeep(outlook, policy, host, times));
+    }
+    outlook.stays.extend(waits_for_backups(outlook, policy, host, backups, times));
+    outlook.stays.extend(waits_for_guests(outlook, policy, times));
 }
 
 /// The plan knows only the wait for the next backup of the host's guests. This adds the later runs
 /// of those jobs, and the backups to a storage that the host serves.
-fn add_later_waits(
-    outlook: &mut HostOutlook,
+fn waits_for_backups(
+    outlook: &HostOutlook,
     policy: &Policy,
     host: &HostName,
     backups: &[BackupRun],
     times: &Range<Timestamp>,
-) {
+) -> Vec<ForeseenStay> {
     let is_awaited = |run: &&BackupRun| {
         let storage = Serves::Storage { name: run.storage.clone(), busy_when: BusyWhen::Backups };
         policy.host(host).is_some_and(|settings| settings.serves.contains(&storage))
@@ -74,10 +81,88 @@ fn add_later_waits(
     };
     let awaited: Vec<_> = backups.iter().filter(is_awaited).cloned().collect();
 
+    let mut waits = outlook.waits_for_backups.clone();
     for run in with_later_runs(policy, &awaited, times.start, times.end) {
         if let BackupStage::Due(at) = run.stage {
-            outlook.waits_for_backups.push(at - SHORTEST_SLEEP..at);
+            waits.push(at - SHORTEST_SLEEP..at);
         }
+    }
+    waits
+        .into_iter()
+        .map(|wait| delay(wait.start..wait.end + ASSUMED_BACKUP, "it waits for a backup"))
+        .collect()
+}
+
+/// The windows of guests that may not be stopped before those close.
+fn waits_for_guests(
+    outlook: &HostOutlook,
+    policy: &Policy,
+    times: &Range<Timestamp>,
+) -> Vec<ForeseenStay> {
+    outlook
+        .guest_schedules
+        .iter()
+        .filter_map(|number| policy.guest_rules().get(*number))
+        .flat_map(|rule| stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST))
+        .map(|window| {
+            let closes = window.closes.unwrap_or(Timestamp::MAX);
+            delay(window.opens..closes, "one of its guests runs in its own window")
+        })
+        .collect()
+}
+
+/// A time in which a host may be unable to go off. A voter then keeps its vote.
+fn delay(times: Range<Timestamp>, sentence: &str) -> ForeseenStay {
+    ForeseenStay {
+        latest_end: times.end,
+        source: StaySource::Delay,
+        trust: Trust::KeepsVote,
+        ..ForeseenStay::open(times.start, OnKind::Blocked, sentence.to_owned())
+    }
+}
+
+/// The nights in which a host may need upkeep, once it has been on and has told what is due.
+fn possible_upkeep(
+    outlook: &HostOutlook,
+    policy: &Policy,
+    host: &HostName,
+    times: &Range<Timestamp>,
+) -> Vec<ForeseenStay> {
+    let first_wake = own_reasons(policy, host, Some(outlook), times.clone())
+        .map(|reason| reason.stated_times().start)
+        .min();
+    let Some(known_from) = outlook.is_on.then_some(times.start).or(first_wake) else {
+        return Vec::new();
+    };
+
+    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
+    let today = known_from.max(times.start).to_zoned(zone).start_of_day().ok();
+    std::iter::successors(today, |day| day.tomorrow().ok())
+        .map(|day| day.timestamp())
+        .take_while(|midnight| *midnight < times.end)
+        .map(|midnight| {
+            // Quiet hours postpone a renewal.
+            let quiet = policy.host(host).and_then(|settings| {
+                stretches::between(&settings.quiet, midnight, midnight + UPKEEP_NIGHT)
+                    .last()?
+                    .closes
+            });
+            (midnight, quiet.unwrap_or(midnight))
+        })
+        .filter(|(_, begins)| known_from < *begins + UPKEEP_NIGHT)
+        .map(|(midnight, begins)| ForeseenStay {
+            latest_end: begins.max(known_from) + UPKEEP_NIGHT,
+            ..upkeep_from(midnight.max(known_from), "upkeep may be due")
+        })
+        .collect()
+}
+
+fn upkeep_from(opens: Timestamp, sentence: &str) -> ForeseenStay {
+    ForeseenStay {
+        source: StaySource::Demand,
+        // Its window includes the time for the boot.
+        lead: Some(Duration::ZERO),
+        ..ForeseenStay::open(opens, OnKind::Schedule, sentence.to_owned())
     }
 }
 
@@ -85,10 +170,13 @@ fn add_later_waits(
 pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, published: &Published) {
     let Published { status, upkeep, .. } = published;
     for window in upkeep.iter().filter(|window| window.host == host.name) {
-        let stay = ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone());
-        // Such a window includes the time for the boot.
-        let lead = Some(Duration::ZERO);
-        outlook.stays.push(ForeseenStay { source: StaySource::Demand, lead, ..stay });
+        outlook.stays.push(upkeep_from(window.opens, &window.policy));
+        // PVE's timer may have fired before the renewal was due. It is then tried again a day later.
+        if window.opens <= status.at && window.policy == phrase!(REASONS, "upkeep/renewal") {
+            outlook
+                .stays
+                .push(upkeep_from(window.opens + Duration::from_hours(24), &window.policy));
+        }
     }
 
     // A host that a person has sent off goes off even if its next wake is in doubt.
@@ -104,38 +192,22 @@ pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, publis
     }
 }
 
-/// What may delay the power-offs of a host that has these `claims`.
-pub(super) fn delays(
-    policy: &Policy,
+/// The times by which hooks and checks may delay the power-off after each of these `claims`.
+pub(super) fn overruns(
     outlook: &HostOutlook,
     claims: &[OnClaim],
     times: &Range<Timestamp>,
 ) -> Vec<OnClaim> {
-    let delay =
-        |times, sentence: &str| OnClaim::new(times, OnKind::Blocked, sentence, Wakes::Never);
-    let mut delays: Vec<_> = outlook
-        .waits_for_backups
+    let Some(overrun) = outlook.terms.overrun else { return Vec::new() };
+    claims
         .iter()
-        .map(|wait| delay(wait.start..wait.end + ASSUMED_BACKUP, "it waits for a backup"))
-        .collect();
-
-    for rule in
-        outlook.guest_schedules.iter().filter_map(|number| policy.guest_rules().get(*number))
-    {
-        for window in stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST) {
-            let closes = window.closes.unwrap_or(Timestamp::MAX);
-            delays.push(delay(window.opens..closes, "one of its guests runs in its own window"));
-        }
-    }
-
-    if let Some(overrun) = outlook.terms.overrun {
-        let ends: Vec<_> = claims.iter().chain(&delays).map(|claim| claim.times.end).collect();
-        for due in ends.into_iter().chain([times.start]) {
+        .map(|claim| claim.times.end)
+        .chain([times.start])
+        .map(|due| {
             let until = due.checked_add(overrun.at_most).unwrap_or(Timestamp::MAX);
-            delays.push(delay(due..until, overrun.sentence));
-        }
-    }
-    delays
+            OnClaim::new(due..until, OnKind::Blocked, overrun.sentence, Wakes::Never)
+        })
+        .collect()
 }
 
 fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {

@@ -11,6 +11,7 @@ use super::choice::PoolProblem;
 use crate::plan::constraints::migratable::{never_goes, unfit_preferred_hosts};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
+use crate::plan::placement::evacuation::may_stop;
 use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck_guest};
 use crate::reasons::obstacle::{may_restart, with_missing_rule_remedy};
 use crate::reasons::{Blocked, Blocker, CarriedGuests, Guest, ReasonSource};
@@ -31,7 +32,9 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
     for host in problem.kept_on_anyway.iter().filter(|host| !ctx.is_always_on(host)) {
-        if let Some(guest) = stuck_guest(ctx, host) {
+        if let Some(guest) = stuck_guest(ctx, host)
+            && !is_free_after_guest_windows(ctx, host)
+        {
             carriers.insert(host.clone(), carrying_stuck_guest(guest));
         }
     }
@@ -56,6 +59,13 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
             carries,
         })
         .collect()
+}
+
+/// Whether guests that may not be stopped run on `host`, but all of them only in their own windows.
+fn is_free_after_guest_windows(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let staying =
+        || ctx.guests_on(host).filter(|guest| guest.needs_room() && !may_stop(ctx, *guest));
+    staying().next().is_some() && staying().all(Guest::has_schedule)
 }
 
 /// Whether a host is always on, or has the vote with no end in sight.

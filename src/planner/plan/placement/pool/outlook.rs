@@ -104,6 +104,8 @@ pub struct HostOutlook {
     pub may_be_broken: bool,
     /// A signal keeps it off, and nobody knows for how long.
     pub is_paused_by_signal: bool,
+    /// It has `upkeep:`, but has never told what is due.
+    pub has_unknown_upkeep: bool,
     /// The hosts that need it for as long as they are on.
     pub users: Vec<User>,
     /// The numbers of the guest rules in whose windows a guest may keep it on.
@@ -144,6 +146,8 @@ pub enum StaySource {
     Demand,
     Lease,
     Booking,
+    /// It only delays a power-off, and wakes no host.
+    Delay,
     Other,
 }
 
@@ -241,6 +245,7 @@ impl HostOutlook {
             },
             is_paused_by_signal: ctx.pausing_signal(host).is_some(),
             guest_schedules: guest_schedules(ctx, host),
+            has_unknown_upkeep: !unknown_upkeep(ctx, host).is_zero(),
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings)
                 .max(sleep_before_backups(ctx, host, settings)),
@@ -307,7 +312,12 @@ impl HostOutlook {
 
     /// The times in which the windows of the host do not count.
     pub fn pauses_if(&self, assumption: Assumption) -> impl Iterator<Item = Range<Timestamp>> {
-        self.pauses.iter().chain(&self.idle_pause).cloned().chain(self.signal_pause_if(assumption))
+        self.kept_off_if(assumption).chain(self.idle_pause.clone())
+    }
+
+    /// Those of them in which it is not woken to replace a voter either.
+    pub fn kept_off_if(&self, assumption: Assumption) -> impl Iterator<Item = Range<Timestamp>> {
+        self.pauses.iter().cloned().chain(self.signal_pause_if(assumption))
     }
 
     pub fn pauses_against_demand_if(

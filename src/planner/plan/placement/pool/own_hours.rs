@@ -53,7 +53,7 @@ pub struct OwnHours<'a> {
     pub assumption: Assumption,
     /// Ordered by their beginning. They may overlap.
     pub periods: Vec<OwnPeriod<'a>>,
-    /// The times in which it is not woken to replace a voter, and goes off without notice.
+    /// The times in which its schedule is paused, so that it goes off without notice.
     pub pauses: Vec<Range<Timestamp>>,
 }
 
@@ -190,13 +190,17 @@ impl<'a> OwnHours<'a> {
             StaySource::Demand => {
                 (Wakes::OutsideQuietHours, outlook.pauses_against_demand_if(assumption).collect())
             }
+            StaySource::Delay => (Wakes::Never, Vec::new()),
             StaySource::Lease | StaySource::Booking | StaySource::Other => {
                 (Wakes::Always, Vec::new())
             }
         };
         let parts = without(times.clone(), &pauses);
 
-        let is_planned = !matches!(reason.source(), StaySource::Lease | StaySource::Other);
+        let is_planned = matches!(
+            reason.source(),
+            StaySource::Schedule | StaySource::Demand | StaySource::Booking
+        );
         if let Some(first) = parts.first().filter(|first| is_planned && first.start == times.start)
         {
             let lead = shown_lead(lead.unwrap_or(outlook.lead));

@@ -76,7 +76,10 @@ fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -
         if boots_with_it || ctx.guests().any(is_possible_user) {
             user.possible = Need::Wakes;
         }
-        if !is_mounted(storage) {
+        if is_mounted(storage) {
+            // A `before_off` hook may unmount it, or not.
+            user.possible = user.possible.max(Need::KeepsOn);
+        } else {
             user.certain = Need::Nothing;
         }
     }

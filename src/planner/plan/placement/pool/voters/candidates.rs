@@ -22,6 +22,7 @@ use crate::reasons::votes::{sent_off, votes_of};
 const SHORTEST_BOOT: Duration = Duration::from_mins(5);
 /// … and this much more.
 pub const HANDOVER_MARGIN: Duration = Duration::from_mins(3);
+pub const SHORTEST_HANDOVER: Duration = SHORTEST_BOOT.saturating_add(HANDOVER_MARGIN);
 /// The options of corosync.conf are asked for at this interval while they are unknown.
 const OPTIONS_READ_EVERY: Duration = Duration::from_hours(1);
 

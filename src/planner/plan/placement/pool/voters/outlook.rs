@@ -170,7 +170,7 @@ impl VoteOutlook {
             .collect()
     }
 
-    fn present_voters(&self) -> impl Iterator<Item = &HostName> {
+    pub(crate) fn present_voters(&self) -> impl Iterator<Item = &HostName> {
         self.candidates.iter().filter(|voter| voter.is_voter_now).map(|voter| &voter.host)
     }
 
@@ -415,6 +415,7 @@ impl VoteOutlook {
             return interval;
         }
 
+        let is_handover_early = before.voters.iter().any(|host| !before.on_for_vote.contains(host));
         let mut states = Vec::new();
         for ((voter, hours), limits) in self.candidates.iter().zip(hours).zip(&before.limits) {
             let FutureVoter { host, without_starts_until, .. } = voter;
@@ -425,6 +426,7 @@ impl VoteOutlook {
                 at,
                 hours,
                 limits: *limits,
+                is_handover_early,
                 was_on_for_vote: before.on_for_vote.contains(&host),
                 was_on: before.on.contains(&host),
                 was_voter: before.voters.contains(&host),

@@ -10,9 +10,10 @@ use spot_policy::Policy;
 use super::wake_limits::WakeLimits;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::placement::pool::outlook::settings::wakes_for_votes;
-use crate::plan::placement::pool::outlook::{Ending, HostOutlook, Trust};
+use crate::plan::placement::pool::outlook::{Ending, HostOutlook, StaySource, Trust};
 use crate::plan::placement::pool::own_hours::{OwnHours, OwnPeriod, Wakes};
 use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN};
+use crate::plan::placement::pool::voters::candidates::SHORTEST_HANDOVER;
 use crate::plan::placement::pool::voters::cost::{
     Instruction, ReadyHost, Role, VoteCost, vote_cost,
 };
@@ -50,6 +51,8 @@ pub(super) struct CandidateState<'a> {
     pub was_on: bool,
     pub was_voter: bool,
     pub was_on_for_vote: bool,
+    /// A voter was on for its own reasons, and begins a handover shortly before they end.
+    pub is_handover_early: bool,
     /// It has stayed on since another host took a regular turn with its vote.
     pub was_relieved: bool,
     pub without_starts_until: Option<Timestamp>,
@@ -57,7 +60,7 @@ pub(super) struct CandidateState<'a> {
 
 impl CandidateState<'_> {
     pub fn is_paused(&self) -> bool {
-        self.hours.is_paused_at(self.at)
+        self.outlook.kept_off_if(self.hours.assumption).any(|pause| pause.contains(&self.at))
     }
 
     fn is_sent_off(&self) -> bool {
@@ -111,11 +114,13 @@ impl CandidateState<'_> {
         self.reasons().next().is_some()
     }
 
-    /// Whether it would be on for a reason of its own. The wait for a window counts as time with
-    /// the vote, unless the host was woken for that window.
+    /// Whether it would be on for a reason of its own. A voter's wait for a window counts as time
+    /// with the vote, unless it was woken for that window.
     pub fn is_in_own_stay(&self) -> bool {
         self.reasons().filter(|period| period.trust != Trust::Ignored).any(|period| {
-            !period.is_ahead || (period.wakes != Wakes::Never && !self.was_on_for_vote)
+            let is_woken_for_it = period.wakes != Wakes::Never && !self.was_on_for_vote;
+            period.reason.source() != StaySource::Delay
+                && (!period.is_ahead || !self.was_voter || is_woken_for_it)
         })
     }
 
@@ -184,8 +189,14 @@ impl CandidateState<'_> {
     fn expected_stay(&self, end: Timestamp, trust: Trust) -> ExpectedStay {
         // A host is woken a little before its window or lease begins, so one of exactly two hours
         // is enough to get the vote. A host that has the vote already needs more than two hours.
-        let margin = if self.was_voter { Duration::from_secs(1) } else { Duration::ZERO };
-        let two_hours_later = self.at + SHORTEST_VOTE_TURN + margin;
+        let decided_at = if self.was_voter {
+            self.at + Duration::from_secs(1)
+        } else if self.was_on && self.is_handover_early {
+            self.at - SHORTEST_HANDOVER
+        } else {
+            self.at
+        };
+        let two_hours_later = decided_at + SHORTEST_VOTE_TURN;
         match trust {
             Trust::From(from) if from <= self.at && two_hours_later <= end => {
                 ExpectedStay::TwoHoursOrMore
@@ -206,7 +217,9 @@ impl CandidateState<'_> {
             .after(self.at)
             .iter()
             .take_while(|period| period.times.start < self.at + SHORTEST_VOTE_TURN)
-            .any(|period| !period.is_ahead && period.trust != Trust::Ignored)
+            .any(|period| {
+                !period.is_ahead && period.wakes != Wakes::Never && period.trust != Trust::Ignored
+            })
     }
 
     /// `None` if it is off, and is not woken for its vote.

@@ -1,11 +1,16 @@
 //! Follows the switches of a candidate through a forecast, to tell when its `min_off` or its
 //! `starts_a_day` may delay a wake for its vote. The result only makes hours uncertain.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
 use spot_policy::Policy;
 
 use crate::plan::placement::pool::hysteresis::local_day;
 use crate::plan::placement::pool::outlook::settings::HostTerms;
+
+/// A delayed wake cannot begin ahead of its time, so the host is this much later still.
+const ASSUMED_BOOT: Duration = Duration::from_mins(5);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct WakeLimits {
@@ -39,6 +44,7 @@ impl WakeLimits {
 
         let is_out_of_starts = self.starts >= terms.starts_a_day as usize;
         let next_day = is_out_of_starts.then(|| local_day(policy, self.last_start).end);
-        next_day.max(self.off_at.and_then(|off_at| off_at.checked_add(terms.min_off).ok()))
+        let rested = self.off_at.and_then(|off_at| off_at.checked_add(terms.min_off).ok());
+        next_day.max(rested)?.checked_add(ASSUMED_BOOT).ok()
     }
 }
