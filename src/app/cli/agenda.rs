@@ -39,8 +39,8 @@ const IN_WINDOW: char = '█';
 const OTHER_REASON: char = '▒';
 /// An hour in which a host may be on.
 const MAYBE_ON: char = '░';
-pub(super) const MAYBE_ON_LEGEND: &str = "may be on, depending on signals and prices, or on how long a backup, the use of a \
-     guest or a problem lasts";
+pub(super) const MAYBE_ON_LEGEND: &str = "may be on: that depends on something that spot cannot foresee, such as a signal, a \
+     backup or the use of a guest";
 const HOURS: i8 = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
@@ -123,6 +123,7 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 /// One host after the other, with a line for each day, or for each window if there are many days.
 pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     let footer = footer(console, agenda);
+    let listed: Vec<_> = agenda.windows.iter().flat_map(WindowView::listed).collect();
     let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> = agenda
         .hours
         .iter()
@@ -136,7 +137,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     for on_demand in &agenda.on_demand {
         by_host.entry(&on_demand.host).or_default();
     }
-    for window in &agenda.windows {
+    for window in &listed {
         by_host.entry(&window.host).or_default().push(window);
     }
 

@@ -39,7 +39,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
         })
         .take(LISTED)
         .collect();
-    coming.sort_by_key(|window| day_of(ctx, window));
+    coming.sort_by_key(|window| window.opens);
 
     let last_visible_day = coming.get(VISIBLE - 1).map_or(Date::MAX, |window| day_of(ctx, window));
     let (first, later) =
@@ -82,6 +82,9 @@ fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
         .with_booked(&ctx.published.upkeep)
         .with_hours(&ctx.published)
         .windows
+        .iter()
+        .flat_map(WindowView::listed)
+        .collect()
 }
 
 /// A window that is open belongs to today.
@@ -148,6 +151,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
                 span.small {
                     (escaped(&window.policy))
                     @if let Some(price) = &window.cheapest { " (" (escaped(price)) ")" }
+                    @if !window.remaining.is_empty() { " (partly skipped)" }
                 }
             }
             @if window.paused { span.badge { "skipped" } }

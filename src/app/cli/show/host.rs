@@ -6,7 +6,7 @@ use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     BlockPlace, BlockView, HostView, ModeCode, NextSwitch, Problem, ReasonView, StageCode,
-    StateCode, Status, WhyView,
+    StateCode, Status, WhyView, WindowView,
 };
 
 use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_accept};
@@ -144,7 +144,7 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         lines.push(format!("Rounds of wake-up packets sent: {}{failed}", wake.sent_rounds()));
     }
 
-    if let Some(window) = &why.next_window
+    if let Some(window) = why.next_window.iter().flat_map(WindowView::listed).next()
     // The headline has that time already.
     && !matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens)
         && host.may_sleep()
@@ -407,7 +407,7 @@ fn is_end_shown_as_switch(host: &HostView, reason: &ReasonView) -> bool {
 fn reason(console: &Console, host: &HostView, reason: &ReasonView) -> String {
     use ReasonCode::{ByHand, CameBack, FoundOn, GuestByHand, Knock};
     let sentence = Text::from(reason.sentence.as_str());
-    let time = match (reason.since, reason.until) {
+    let time = match (reason.since, host.shown_end(reason)) {
         (Some(at), _) if reason.code == ReasonCode::Ahead => format!(", at {}", console.when(at)),
         (_, Some(at)) if is_end_shown_as_switch(host, reason) || sentence.names_time(at) => {
             String::new()

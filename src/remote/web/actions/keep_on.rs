@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_planner::status::{NextSwitch, StateCode};
+use spot_planner::status::{ModeCode, NextSwitch, StateCode};
 
 use super::form::{Action, ActionForm, local_time};
 use crate::web::buttons::HostAction;
@@ -57,9 +57,11 @@ impl LaterEnds {
 
     /// The choices are links, so that choosing one loads the preview for it.
     pub fn links(&self, ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
+        let is_dry_run = ctx.status().mode == ModeCode::DryRun;
         html! {
             p.label id="length" {
-                "It is due to turn off at " (ctx.when(self.power_off))
+                @if is_dry_run { "If this were not a dry run, it would" } @else { "It is due to" }
+                " turn off at " (ctx.when(self.power_off))
                 @if !self.is_certain { " or later" }
                 ". Keep it on until"
             }
