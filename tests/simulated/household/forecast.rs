@@ -4,7 +4,10 @@
 //! `tests/run forecast` passes its options on as `SPOT_FORECAST_FROM` and `_SEEDS`. A home that
 //! goes wrong leaves its log in `target/tmp/forecast`.
 
+mod cases;
 mod draw;
+mod pairs;
+mod quiet_home;
 mod stated_times;
 
 use std::fs;
@@ -12,14 +15,15 @@ use std::path::Path;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use libtest_mimic::Failed;
+use libtest_mimic::{Failed, Trial};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use spot_planner::status::week::{DAYS, OnTimes, Week};
 use spot_planner::status::{Agenda, Published};
+use spot_story::Story;
 use spot_testkit::sample;
 
-use crate::diary::{Subject, host_named};
+use crate::diary::{Diary, Subject, host_named};
 use crate::home::Host;
 use crate::house::story_with;
 use crate::periods::{NEVER, Period, hours, instant, length, minutes, widened, without};
@@ -61,11 +65,30 @@ struct Verdict {
     open: Duration,
 }
 
+impl Verdict {
+    fn panicked() -> Verdict {
+        Verdict { promises_broken: 1, ..Verdict::default() }
+    }
+
+    fn has_passed(&self) -> bool {
+        self.is_right && self.promises_broken == 0
+    }
+}
+
+/// The tests in homes where nothing happens, and where every certain time must hold.
+pub fn without_excuses(threads: usize) -> Vec<Trial> {
+    let mut trials = cases::trials();
+    trials.push(Trial::test("forecasts hold for pairs of keys", move || pairs::of_keys(threads)));
+    trials.push(Trial::test("forecasts hold for pairs of commands", move || {
+        pairs::of_commands(threads)
+    }));
+    trials
+}
+
 pub fn forecasts_come_true(threads: usize) -> Result<(), Failed> {
     let from = sample::size("SPOT_FORECAST_FROM", 1, 1);
     let seeds = from..from + sample::size("SPOT_FORECAST_SEEDS", 1, 5);
-    let panicked = || Verdict { promises_broken: 1, ..Verdict::default() };
-    let verdicts = seeds::play_each(seeds, threads, play, panicked);
+    let verdicts = seeds::play_each(seeds, threads, play, Verdict::panicked);
 
     let (mut figures, result) = sum_up(&verdicts);
     figures["from"] = from.into();
@@ -87,28 +110,37 @@ pub fn a_false_statement_fails() -> Result<(), Failed> {
     }
 }
 
-/// The figures, and whether they are good enough.
-fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
-    let broken: usize = verdicts.iter().map(|verdict| verdict.promises_broken).sum();
-    let homes = verdicts.len();
-    let right = verdicts.iter().filter(|verdict| verdict.is_right).count();
+fn open_share(verdicts: &[Verdict]) -> f64 {
     let open: Duration = verdicts.iter().map(|verdict| verdict.open).sum();
     let judged: Duration = verdicts.iter().map(|verdict| verdict.judged).sum();
-    let share = (open.div_duration_f64(judged) * 1000.0).round() / 1000.0;
+    (open.div_duration_f64(judged) * 1000.0).round() / 1000.0
+}
 
-    let result = if broken > 0 {
+fn figures(verdicts: &[Verdict]) -> Value {
+    json!({
+        "homes": verdicts.len(),
+        "right": verdicts.iter().filter(|verdict| verdict.is_right).count(),
+        "open_share": open_share(verdicts),
+        "promises_broken": verdicts.iter().map(|verdict| verdict.promises_broken).sum::<usize>(),
+    })
+}
+
+/// The figures, and whether they are good enough.
+fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
+    let homes = verdicts.len();
+    let right = verdicts.iter().filter(|verdict| verdict.is_right).count();
+
+    let result = if verdicts.iter().any(|verdict| verdict.promises_broken > 0) {
         Err("a promise was broken".into())
     } else if right * 100 < homes * RIGHT_PERCENT {
         Err(format!("only {right} of {homes} forecasts came true").into())
-    } else if share > OPEN_SHARE_AT_MOST {
+    } else if open_share(verdicts) > OPEN_SHARE_AT_MOST {
         Err("too many hours were left open".into())
     } else {
         Ok(())
     };
 
-    let figures =
-        json!({ "homes": homes, "right": right, "open_share": share, "promises_broken": broken });
-    (figures, result)
+    (figures(verdicts), result)
 }
 
 fn play(seed: u64) -> Verdict {
@@ -118,21 +150,42 @@ fn play(seed: u64) -> Verdict {
 
     let (taken, published) = played.snapshot;
     let whole = taken..taken + JUDGED_FOR;
-    let times = story_with(&household.home.story, &[]).times;
+    let story = story_with(&household.home.story, &[]);
+    let name = format!("seed {seed} ({:?})", household.home.shape);
+    let compared = compare(&name, &story, &published, &whole, &played.diary, &mut played.log);
+
+    let verdict = Verdict { promises_broken, ..compared };
+    if !verdict.has_passed() {
+        write_log(&seed.to_string(), &household.home.story, &story, played.log);
+    }
+    verdict
+}
+
+/// Compares the forecast that was `published` at the beginning of `whole` with the `diary`.
+fn compare(
+    name: &str,
+    story: &Story,
+    published: &Published,
+    whole: &Period,
+    diary: &Diary,
+    log: &mut Vec<(Duration, String)>,
+) -> Verdict {
+    let taken = whole.start;
+    let times = &story.times;
     let shown = |period: &Period| {
         format!("from {} to {}", times.shown(period.start), times.shown(period.end))
     };
     let since_start = |at: Timestamp| taken + at.duration_since(published.status.at).unsigned_abs();
 
-    let mut verdict = Verdict { is_right: true, promises_broken, ..Verdict::default() };
-    for (host, may_sleep, periods) in shown_hours(&published) {
+    let mut verdict = Verdict { is_right: true, ..Verdict::default() };
+    for (host, may_sleep, periods) in shown_hours(published) {
         let mut forecast = Forecast::default();
         for ShownPeriod { from, until, sentence, open } in periods {
             let period = since_start(from)..since_start(until);
             let state = if open { "may be on" } else { "is on" };
             let line = format!("FORECAST: {host} {state} {}: {sentence}", shown(&period));
             if period.start < whole.end {
-                played.log.push((taken, line));
+                log.push((taken, line));
             }
             if open {
                 forecast.open.push(period);
@@ -143,24 +196,17 @@ fn play(seed: u64) -> Verdict {
 
         if may_sleep {
             let known = without([whole.clone()], forecast.open.clone());
-            verdict.judged += JUDGED_FOR;
-            verdict.open += JUDGED_FOR - known.iter().map(length).sum::<Duration>();
+            verdict.judged += length(whole);
+            verdict.open += length(whole) - known.iter().map(length).sum::<Duration>();
         }
 
-        let up: Vec<_> = played.diary.times_up(Subject::Host(host)).collect();
-        if let Some((period, state)) = forecast.first_error(&up, &whole) {
+        let up: Vec<_> = diary.times_up(Subject::Host(host)).collect();
+        if let Some((period, state)) = forecast.first_error(&up, whole) {
             let line = format!("{host} was {state} {}, against the forecast", shown(&period));
-            eprintln!("seed {seed} ({:?}), {}: {line}", household.home.shape, times.shown(taken));
-            played.log.push((period.start, format!("WRONG: {line}")));
+            eprintln!("{name}, {}: {line}", times.shown(taken));
+            log.push((period.start, format!("WRONG: {line}")));
             verdict.is_right = false;
         }
-    }
-
-    if !verdict.is_right || verdict.promises_broken > 0 {
-        played.log.sort_by_key(|(at, _)| *at);
-        let log: String =
-            played.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at))).collect();
-        write_log(seed, &format!("{}\n{log}", household.home.story));
     }
     verdict
 }
@@ -217,9 +263,14 @@ impl Forecast {
     }
 }
 
-fn write_log(seed: u64, text: &str) {
+fn write_log(name: &str, written: &Value, story: &Story, mut log: Vec<(Duration, String)>) {
+    log.sort_by_key(|(at, _)| *at);
+    let lines: String =
+        log.iter().map(|(at, line)| format!("{} {line}\n", story.times.shown(*at))).collect();
+    let text = format!("{written}\n{lines}");
+
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("forecast");
     fs::create_dir_all(&folder)
-        .and_then(|()| fs::write(folder.join(format!("{seed}.log")), text))
+        .and_then(|()| fs::write(folder.join(format!("{name}.log")), text))
         .expect("the target folder can be written");
 }

@@ -57,7 +57,7 @@ fn main() {
     // The memory of the process can be measured only while nothing else runs.
     let threads = arguments.test_threads.replace(1).unwrap_or(cores);
 
-    let trials = vec![
+    let mut trials = vec![
         Trial::test("each exception rests on the manual", exceptions_rest_on_the_manual),
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
@@ -66,6 +66,7 @@ fn main() {
         Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),
         Trial::test("forecasts fail by a false statement", forecast::a_false_statement_fails),
     ];
+    trials.extend(forecast::without_excuses(threads));
     // A few days cannot show growth.
     let trials = sample::of(&arguments, trials, |_, name| !name.contains("grow"));
 
