@@ -162,7 +162,7 @@ fn off_together<R>(
         .map(|host| Cleared {
             purpose: Move::PowerOff(host.clone()),
             request: Request::PowerOff { host },
-            by_configured_votes: false,
+            quorum: None,
             observed_at: seen.at,
         })
         .collect();

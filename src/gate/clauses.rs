@@ -42,7 +42,7 @@ pub(super) use self::machine::{
 use self::quorum::{EvidenceState, fresh_answer, fresh_evidence};
 pub(super) use self::quorum::{
     can_return, configured_agrees, counted, device_still_votes, every_member_quorate, evidence,
-    same_view, survivors_agree, votes, what_would_stay,
+    quorum_check, same_view, survivors_agree, votes, what_would_stay,
 };
 pub(super) use self::standalone::{in_no_cluster, still_in_no_cluster};
 use super::{ClauseInput, ClauseResult};

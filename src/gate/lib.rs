@@ -34,6 +34,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::Text;
 use spot_model::operation::Operation;
+use spot_model::quorum::QuorumCheck;
 use spot_model::request::{Move, Request};
 use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
 
@@ -129,7 +130,7 @@ const CLEARANCE_LASTS: Duration = Duration::from_secs(15);
 pub struct Cleared {
     purpose: Move,
     request: Request,
-    by_configured_votes: bool,
+    quorum: Option<QuorumCheck>,
     /// When the observation it is based on began.
     observed_at: Moment,
 }
@@ -143,10 +144,15 @@ impl Cleared {
         &self.request
     }
 
+    /// The votes that were counted, if this is the power-off of a member of a cluster.
+    pub fn quorum(&self) -> Option<QuorumCheck> {
+        self.quorum
+    }
+
     /// Whether this is a power-off whose quorum was judged by the weaker evidence; every record of
     /// it says so.
     pub fn by_configured_votes(&self) -> bool {
-        self.by_configured_votes
+        self.quorum.is_some_and(|quorum| quorum.by_configured_votes)
     }
 
     /// Why the request may no longer be sent, if it waited too long and the cluster may have
@@ -469,12 +475,12 @@ fn check_by(
                 ruling.hooks_cleared.insert(purpose.host().clone());
             }
             None => {
-                let by_configured_votes = bounds.evidence == EvidenceKind::Configured
-                    && RequestClass::refined(request, seen) == RequestClass::PowerOff;
+                let removes_votes = RequestClass::refined(request, seen) == RequestClass::PowerOff;
+                let quorum = if removes_votes { clauses::quorum_check(&input) } else { None };
                 ruling.cleared.push(Cleared {
                     purpose: purpose.clone(),
                     request: request.clone(),
-                    by_configured_votes,
+                    quorum,
                     observed_at: seen.at,
                 });
             }

@@ -51,6 +51,7 @@ codes! {
         PowerWasOut "power_was_out"
         PostponementEnded "postponement_ended"
         Progress "progress"
+        QuorumChecked "quorum_checked"
         Refused "refused"
         ScheduleResumed "schedule_resumed"
         ShutdownEnded "shutdown_ended"
@@ -143,6 +144,7 @@ impl EntryKind {
         GuestParked,
         GuestBack,
         GuestLeftAlone,
+        QuorumChecked,
         StopFailed,
     ];
 

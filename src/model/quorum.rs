@@ -12,9 +12,11 @@ pub mod disorder;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use self::check::QuorumCheck;
 use super::{HostName, RunState, Vmid};
 
 pub mod advise;
+mod check;
 pub mod conf;
 mod device;
 pub mod diff;

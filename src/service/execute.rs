@@ -119,6 +119,10 @@ fn prepare_intents<'a>(
             }
         };
 
+        if let Some(quorum) = clearance.quorum() {
+            entries.push(Entry::QuorumChecked { id, host: purpose.host().clone(), quorum });
+        }
+
         let by_configured_votes = clearance.by_configured_votes();
         let event = OperationEvent::Intended {
             request_id,

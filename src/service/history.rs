@@ -37,7 +37,9 @@ pub fn entry_view(stored: &StoredEntry) -> EntryView {
             _ => None,
         },
         operation: match stored.entry {
-            Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
+            Entry::Begun { id, .. }
+            | Entry::Progress { id, .. }
+            | Entry::QuorumChecked { id, .. } => Some(id),
             _ => None,
         },
         is_receipt: matches!(&stored.entry, Entry::Progress { event, .. } if is_receipt(event)),

@@ -22,6 +22,7 @@ mod door_addresses;
 mod door_callers;
 mod doors;
 mod energy;
+mod entry_log;
 mod execute;
 mod history;
 mod hooks;
@@ -75,7 +76,7 @@ use spot_planner::reasons::foreign_backups::ForeignBackups;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
-    Status, escaped, stopped_guests, templates,
+    Status, stopped_guests, templates,
 };
 use spot_policy::Policy;
 pub use task_faults::TaskFaults;
@@ -413,7 +414,7 @@ impl<S: Backend> Service<S> {
         for stored in entries {
             let view = entry_view(stored);
             let span = spans::of_entry(&view, self.command_of_entry.remove(&stored.seq));
-            tracing::info!(parent: &span, "{}", escaped(&view.describe()));
+            entry_log::write(&stored.entry, &view.describe(), &span);
             // An error only means that there are no subscribers.
             let _ = self.entries.send(view);
         }

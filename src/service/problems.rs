@@ -11,6 +11,7 @@ mod faults;
 mod monitors;
 mod planned_reboots;
 mod proof;
+mod raised;
 mod reboot_loops;
 mod renewal;
 mod skipped_backups;
@@ -589,7 +590,10 @@ impl<S: Backend> Service<S> {
 
         self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
         self.problems.leased_for_backups.clone_from(&plan.reports.leased_for_backups);
+
+        let raised_before = self.problems.raised_times();
         self.problems.update(status, findings, stopped, policy);
+        self.problems.record_raised(&raised_before, &mut self.store, self.backend.now());
         self.problems.save_if_changed(&mut self.store);
     }
 }

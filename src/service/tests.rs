@@ -906,8 +906,10 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
     }
 
     reach.send_replace(Reachability { successes: 2, ..Reachability::default() });
-    assert_eq!(home.later(120).await, ["the policies can be fetched again"]);
-    assert!(home.later(120).await.is_empty());
+    // The journal also gets the warning that host1 of the fake cluster never becomes ready.
+    let mut journaled = [home.later(120).await, home.later(120).await].concat();
+    journaled.retain(|entry| !entry.contains("host1"));
+    assert_eq!(journaled, ["the policies can be fetched again"]);
     assert!(home.service.published().borrow().status.policy.reached > at);
 }
 

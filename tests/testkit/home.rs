@@ -799,10 +799,10 @@ fn leases_in(ledger: &Ledger) -> LeasesByHost {
 }
 
 /// Energy and hours are counted for ever. The lease of a host that was shut down manually expires
-/// without having been announced.
+/// without having been announced. A problem is raised because nothing has changed for a while.
 fn only_records_time(entry: &Entry, earlier_leases: &LeasesByHost, now: Timestamp) -> bool {
     match entry {
-        Entry::EnergyCounted { .. } | Entry::OnFor { .. } => true,
+        Entry::EnergyCounted { .. } | Entry::OnFor { .. } | Entry::ProblemRaised { .. } => true,
         Entry::LeaseEnded { host, by: Some(by), guest, ended_by: None, undone: false, .. } => {
             // One entry ends all leases of a holder for a guest, and is written for the last one.
             earlier_leases

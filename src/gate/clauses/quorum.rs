@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use spot_messages::{Text, text};
 use spot_model::quorum::disorder::{OpenQuestion, VoteProblem, recognise, written_device_votes};
-use spot_model::quorum::{DeviceAlgorithm, VoteTally, conf_not_loaded, tally};
+use spot_model::quorum::{DeviceAlgorithm, QuorumCheck, VoteTally, conf_not_loaded, tally};
 use spot_model::request::Request;
 use spot_model::{
     Answer, DeviceLink, Evidence, EvidenceKind, HostName, Observation, Question, StampedAnswer,
@@ -246,6 +246,31 @@ pub(crate) fn what_would_stay(
     }
 }
 
+/// The figures that [`votes`] compares, for the record of a power-off.
+pub(crate) fn quorum_check(input: &ClauseInput<'_>) -> Option<QuorumCheck> {
+    let evidence = input.evidence();
+    let tally = what_would_stay(input, evidence.as_ref())?;
+    let expected = match input.bounds.evidence {
+        EvidenceKind::Runtime => evidence?.values().map(|view| view.expected).max()?,
+        EvidenceKind::Configured => {
+            expected_as_configured(configured_votes(input).ok()?, input.bounds.device_votes?)
+        }
+    };
+
+    Some(QuorumCheck {
+        remaining: tally.remaining.saturating_add(tally.credit),
+        from_qdevice: tally.credit,
+        expected,
+        needed: tally.needed,
+        spare: input.bounds.spare,
+        by_configured_votes: input.bounds.evidence == EvidenceKind::Configured,
+    })
+}
+
+fn expected_as_configured(votes: &BTreeMap<HostName, u32>, device: u32) -> u32 {
+    votes.values().sum::<u32>().saturating_add(device)
+}
+
 /// Members by `/cluster/status`, votes by corosync.conf. The QDevice counts towards the expected
 /// votes, but never towards the remaining ones.
 fn what_stays_as_configured(
@@ -260,7 +285,7 @@ fn what_stays_as_configured(
     VoteTally {
         remaining: votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum(),
         credit: 0,
-        needed: votes.values().sum::<u32>().saturating_add(device) / 2 + 1,
+        needed: expected_as_configured(votes, device) / 2 + 1,
         no_credit_because: None,
     }
 }

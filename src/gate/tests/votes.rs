@@ -64,6 +64,37 @@ fn half_of_the_configured_votes_is_not_enough() {
     assert_eq!(by_the_file(1, 4).verdict(), "cleared");
 }
 
+fn recorded_votes(world: &World) -> Option<String> {
+    world.ruling(&|_| true).cleared[0].quorum().map(|quorum| quorum.to_string())
+}
+
+#[test]
+fn a_clearance_has_the_votes_that_were_counted() {
+    let with_spare = changed(power_off(), |w| w.bounds.spare = 1);
+    let with_drained_host = changed(power_off(), |w| w.bounds.drained = [host("host2")].into());
+
+    for (world, expected) in [
+        (power_off(), "4 of 5 votes remain, and 3 are needed"),
+        (with_spare, "4 of 5 votes remain, and 3 are needed, plus 1 to spare"),
+        (with_drained_host, "3 of 5 votes remain, and 3 are needed"),
+        (by_the_device(), "4 of 5 votes remain (2 from the QDevice), and 3 are needed"),
+        (
+            by_the_file(1, 4),
+            "2 of 3 votes remain, and 2 are needed (according to corosync.conf, with \
+             `evidence: configured`)",
+        ),
+    ] {
+        assert_eq!(recorded_votes(&world).as_deref(), Some(expected));
+    }
+}
+
+#[test]
+fn only_the_power_off_of_a_member_has_votes() {
+    for world in [standalone_off(), machine_off(), wake()] {
+        assert_eq!(recorded_votes(&world), None);
+    }
+}
+
 #[test]
 fn a_refusal_says_how_many_votes_remain_and_how_many_are_needed() {
     let world = changed(power_off(), |w| w.each_evidence(|view| view.quorum = 5));

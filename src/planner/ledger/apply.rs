@@ -301,7 +301,11 @@ impl Ledger {
             // Only its effects change the ledger.
             Entry::GuestLeftPaused { .. } => {}
             // Only the history reads these.
-            Entry::OnFor { .. } | Entry::ConfigReloaded { .. } | Entry::RestInVain { .. } => {}
+            Entry::OnFor { .. }
+            | Entry::QuorumChecked { .. }
+            | Entry::ProblemRaised { .. }
+            | Entry::ConfigReloaded { .. }
+            | Entry::RestInVain { .. } => {}
             // These entries of schema 1 are translated when they are read, and appear only in the
             // history.
             Entry::LeaseFollowed { .. }

@@ -9,9 +9,11 @@ use std::net::{IpAddr, Ipv4Addr};
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use spot_messages::problems::Severity;
 use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::door::Caller;
 use spot_model::operation::{OperationEvent, OperationId};
+use spot_model::quorum::QuorumCheck;
 use spot_model::request::{Move, Request};
 use spot_model::{
     BackupDefaults, BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac,
@@ -917,6 +919,13 @@ pub enum Entry {
         id: OperationId,
         event: OperationEvent,
     },
+    /// Written together with the intent to power off a member of a cluster. Machines, standalone
+    /// hosts and journals before schema 10 have none.
+    QuorumChecked {
+        id: OperationId,
+        host: HostName,
+        quorum: QuorumCheck,
+    },
 
     // Blocks and refusals; reported once, when they change.
     #[serde(rename = "held")]
@@ -945,6 +954,17 @@ pub enum Entry {
         /// Its remedy, and its end if that is known.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         advice: Option<(Text, Option<Timestamp>)>,
+    },
+    /// A problem has lasted long enough to be reported to the owner.
+    ProblemRaised {
+        code: BlockCode,
+        host: Option<HostName>,
+        guest: Option<Vmid>,
+        severity: Severity,
+        /// The policy names it under `accept`.
+        #[serde(default, skip_serializing_if = "is_default")]
+        accepted: bool,
+        sentence: String,
     },
 
     // Policies.

@@ -65,6 +65,7 @@ impl Entry {
             | Entry::GuestKnown { guest, .. }
             | Entry::GuestCards { guest, .. }
             | Entry::GuestStateStorage { guest, .. }
+            | Entry::ProblemRaised { guest: Some(guest), .. }
             | Entry::Blocked { guest: Some(guest), .. }
             | Entry::BlockLifted { guest: Some(guest), .. } => format!("guest {guest}"),
             other => {
@@ -265,6 +266,7 @@ impl fmt::Display for Entry {
             Entry::CephRescueBegan { host, why } => format!("Ceph needs {host}, because {why}"),
             Entry::CephRescueEnded { host } => format!("{host} is no longer kept on for Ceph"),
 
+            Entry::QuorumChecked { host, quorum, .. } => quorum::checked(host, *quorum),
             Entry::ConfigVersion { version } => quorum::config_version(*version),
             Entry::VotesSeen { votes, .. } => quorum::votes(votes),
             Entry::VotersChosen { hosts, called } => quorum::voters_chosen(hosts, called),
@@ -274,6 +276,9 @@ impl fmt::Display for Entry {
             Entry::Progress { event, .. } => return event.fmt(f),
             Entry::Blocked { code, sentence, for_seconds, .. } => {
                 operations::blocked(code, sentence, *for_seconds)
+            }
+            Entry::ProblemRaised { severity, accepted, sentence, .. } => {
+                operations::problem_raised(*severity, *accepted, sentence)
             }
             Entry::BlockLifted { sentence, .. } => operations::block_lifted(sentence),
             Entry::Refused { request, sentence, .. } => operations::refused(request, sentence),

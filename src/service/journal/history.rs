@@ -41,7 +41,8 @@ impl Journal {
             "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
              WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
              AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
-             AND (?6 IS NULL OR kind IN ('begun', 'progress') AND entry ->> '$.id' = ?6)
+             AND (?6 IS NULL OR kind IN ('begun', 'progress', 'quorum_checked')
+                  AND entry ->> '$.id' = ?6)
              ORDER BY seq DESC LIMIT ?3",
             params![host, since, limit, before, kinds, operation],
             EntryRow::read,

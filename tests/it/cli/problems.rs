@@ -1,8 +1,11 @@
-//! `spot doctor` shows the list of problems, whether or not the service runs.
+//! `spot doctor` shows the list of problems, whether or not the service runs. The log has each
+//! problem once.
 
 use serde_json::Value;
+use spot_testkit::running::Running;
 
 use super::{Home, POLICY, WORLD};
+use crate::fixture::START;
 
 /// The codes of the checks whose sentence contains `words`.
 fn checks_that_say(home: &Home, words: &str) -> Vec<String> {
@@ -18,12 +21,55 @@ fn checks_that_say(home: &Home, words: &str) -> Vec<String> {
         .collect()
 }
 
+/// host2 should be on, but has another MAC address.
+fn policy_with_failing_wake() -> String {
+    POLICY
+        .replace("00:02' }", "00:0f', boot_within: 1m }")
+        .replace("0 20 * * *', for: 1h", "0 4 * * *', for: 18h")
+}
+
+#[test]
+fn a_warning_is_logged_once_as_warn_and_not_again_after_a_restart() {
+    let home = Home::of(WORLD, &policy_with_failing_wake());
+    let warning = "WARN warning: host2 did not come up";
+
+    let mut service = home.service();
+    service.says(warning);
+    service.signal("TERM");
+    let (_, log) = service.ends();
+    assert_eq!(log.matches(warning).count(), 1, "{log}");
+
+    let mut service = Running::start(&mut home.service_command("2026-11-23T05:05:00Z"));
+    service.says("blocked: host2 did not come up");
+    service.signal("TERM");
+    let (_, log) = service.ends();
+    assert!(!log.contains(warning), "{log}");
+}
+
+#[test]
+fn an_accepted_problem_is_logged_as_info() {
+    let policy = policy_with_failing_wake() + "\naccept: [{ problem: wake_failing, of: host2 }]\n";
+    let home = Home::of(WORLD, &policy);
+
+    let line = home.service().says("accepted problem: host2 did not come up");
+
+    assert!(line.contains(" INFO "), "{line}");
+}
+
+#[test]
+fn an_urgent_problem_is_logged_as_error() {
+    // host1 has no quorum alone, and the others do not wake.
+    let home =
+        Home::of(&WORLD.replace("votes: 3", "votes: 1"), &POLICY.replace("a8:a1:59", "a8:a1:60"));
+
+    let line = Running::start(&mut home.service_command(START)).says("urgent: ");
+
+    assert!(line.contains(" ERROR ") && line.contains("quorum"), "{line}");
+}
+
 #[test]
 fn doctor_shows_a_failed_wake_with_and_without_the_service() {
-    let policy = POLICY
-        .replace("00:02' }", "00:0f', boot_within: 1m }")
-        .replace("0 20 * * *', for: 1h", "0 4 * * *', for: 18h");
-    let home = Home::of(super::WORLD, &policy);
+    let home = Home::of(WORLD, &policy_with_failing_wake());
     let failed_wake = "host2 did not come up after";
 
     let mut service = home.service();

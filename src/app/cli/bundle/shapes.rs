@@ -143,6 +143,15 @@ pub const LEDGER: Shape = Fields(&[
     ("term", NumberOrBool),
 ]);
 
+const QUORUM_CHECK: Shape = Fields(&[
+    ("remaining", NumberOrBool),
+    ("from_qdevice", NumberOrBool),
+    ("expected", NumberOrBool),
+    ("needed", NumberOrBool),
+    ("spare", NumberOrBool),
+    ("by_configured_votes", NumberOrBool),
+]);
+
 /// A journal entry of any kind, without its sentences and users.
 pub const ENTRY: Shape = Fields(&[
     ("seq", NumberOrBool),
@@ -181,6 +190,9 @@ pub const ENTRY: Shape = Fields(&[
             ("cast", NumberOrBool),
             ("opens", Time),
             ("code", Word),
+            ("severity", Word),
+            ("accepted", NumberOrBool),
+            ("quorum", QUORUM_CHECK),
             ("clause", Word),
             ("mode", Word),
             ("term", NumberOrBool),

@@ -1,6 +1,7 @@
 //! Sentences about operations, and what blocks them.
 
 use spot_messages::BlockCode;
+use spot_messages::problems::Severity;
 use spot_model::request::{Move, Request};
 
 pub(super) fn begun(purpose: &Move, because: &str) -> String {
@@ -27,4 +28,9 @@ pub(super) fn refused(request: &Request, sentence: &str) -> String {
     } else {
         format!("the safety check refused to {request}: {sentence}")
     }
+}
+
+pub(super) fn problem_raised(severity: Severity, accepted: bool, sentence: &str) -> String {
+    let label = if accepted { "accepted problem" } else { severity.word() };
+    format!("{label}: {sentence}")
 }

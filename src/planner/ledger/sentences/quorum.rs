@@ -4,6 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use spot_messages::list;
 use spot_model::HostName;
+use spot_model::quorum::QuorumCheck;
+
+pub(super) fn checked(host: &HostName, quorum: QuorumCheck) -> String {
+    format!("quorum check passed: without {host}, {quorum}")
+}
 
 pub(super) fn config_version(version: u64) -> String {
     format!("corosync.conf has config_version {version}")
