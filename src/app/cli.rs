@@ -11,6 +11,7 @@ mod change;
 mod completions;
 mod demo;
 mod down_all;
+mod history;
 mod job;
 mod manual;
 mod narrow;
@@ -341,10 +342,17 @@ pub struct HistoryArgs {
     /// Show only entries about this host
     #[arg(long, value_name = "HOST", value_parser = parse::host)]
     pub host: Option<HostName>,
-    /// Maximum number of lines, the newest last
-    #[arg(long, value_name = "N", default_value_t = 200)]
+    /// Begin this long ago or at this past time, such as 1h, 18:00, yesterday or "Sat 09:00"
+    #[arg(long, value_name = "WHEN", value_parser = parse::past, allow_hyphen_values = true)]
+    #[arg(conflicts_with_all = ["week", "bundle"])]
+    pub since: Option<parse::PastTime>,
+    /// Maximum number of lines, the newest last [default: 200, or 10000 with --since]
+    #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=10_000))]
-    pub last: u32,
+    pub last: Option<u32>,
+    /// Show every entry of the journal, with all steps. --json always does
+    #[arg(long, short, conflicts_with_all = ["week", "bundle"])]
+    pub verbose: bool,
     /// Show why each host was on in the past 7 days, the plan for the next 7, and which change
     /// would save the most energy
     #[arg(long, conflicts_with_all = ["last", "bundle"])]
@@ -546,7 +554,8 @@ fn only_asks_service(command: &ClusterCommand) -> bool {
 fn needs_service_view(command: &ClusterCommand) -> bool {
     matches!(
         command,
-        ClusterCommand::Up(_)
+        ClusterCommand::History(HistoryArgs { since: Some(_), .. })
+            | ClusterCommand::Up(_)
             | ClusterCommand::Down(_)
             | ClusterCommand::Skip(_)
             | ClusterCommand::Undo(_)

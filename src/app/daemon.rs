@@ -35,7 +35,7 @@ use spot_io::checks::WithChecks;
 use spot_io::hooks::WithHooks;
 use spot_io::machines::{RealLink, WithMachines};
 use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
-use spot_model::{HostName, Knock, Mode};
+use spot_model::{Knock, Mode};
 use spot_net::Resolver;
 use spot_pve::{CallCounts, PveBackend};
 use spot_remote::control::{self, AdminRequest, ControlServer};
@@ -254,14 +254,11 @@ fn control_server(
     admin: mpsc::Sender<AdminRequest>,
 ) -> ControlServer {
     let journal = connect::journal_path(config);
-    let read_history = move |host: Option<&HostName>, since, limit| {
-        spot_service::history(&journal, host, since, limit)
-    };
     ControlServer {
         mailbox,
         published: service.published(),
         entries: service.entries(),
-        read_history: Arc::new(read_history),
+        read_history: Arc::new(move |wanted| spot_service::history(&journal, wanted)),
         read_past: {
             let journal = connect::journal_path(config);
             Arc::new(move |from| spot_service::timeline(&journal, from))

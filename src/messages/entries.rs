@@ -95,47 +95,6 @@ impl EntryKind {
         Refused,
     ];
 
-    /// The commands that may end earlier instructions.
-    pub const COMMANDS: &[EntryKind] = &[LeaseGranted, EmptyingAsked, GuestStopRequested];
-    /// The ends of such instructions.
-    pub const ENDINGS: &[EntryKind] = &[LeaseEnded, ScheduleResumed, ShutdownEnded];
-
-    /// What says how something was done, not what happened.
-    pub const STEPS: &[EntryKind] = &[
-        Progress,
-        HostUp,
-        HostCame,
-        HostAnswered,
-        HostProcessor,
-        HealthSeen,
-        HostEquipped,
-        MappingShared,
-        HostWanted,
-        OnFor,
-        WakeCardSeen,
-        WakeEstimated,
-        WakeServed,
-        StartupMeasured,
-        GuestKnown,
-        GuestCards,
-        GuestStateStorage,
-        GuestNotMoved,
-        InventorySeen,
-        StoragesMissing,
-        HooksDue,
-        ConfigVersion,
-        VotesSeen,
-        DeviceSeen,
-        CephSeen,
-        BackupDefaultsSeen,
-        BackupJobs,
-        BackupJudged,
-        UseChanged,
-        SendingChanged,
-        PostponementEnded,
-        HoldLifted,
-    ];
-
     /// What tells a user how far a command is. The service's own sentences say the rest.
     pub const OF_COMMANDS: &[EntryKind] = &[
         HostReady,

@@ -106,6 +106,9 @@ pub enum Query {
         since: Option<Timestamp>,
         #[serde(default)]
         limit: Option<u32>,
+        /// One entry for each event, without the steps between them.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        only_events: bool,
     },
 }
 

@@ -1,6 +1,9 @@
 //! Past entries: the history, the search in it, and the timeline, read from the journal on disk
 //! without the service and without its lock.
 
+mod folding;
+mod steps;
+
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,7 +14,9 @@ use spot_model::request::{Request, RequestResult};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
-use crate::journal::{HistoryFilter, Journal, JournalError, StoredEntry};
+pub use self::folding::events;
+pub use self::steps::is_failure;
+use crate::journal::{ENTRIES_AT_MOST, HistoryFilter, Journal, JournalError, StoredEntry};
 
 /// An entry as shown in the history, to subscribers and in the log.
 pub fn entry_view(stored: &StoredEntry) -> EntryView {
@@ -71,15 +76,64 @@ fn restates_purpose(entry: &Entry) -> bool {
     )
 }
 
-/// The newest entries, of one host or of all.
-pub fn history(
-    journal: &Path,
-    host: Option<&HostName>,
-    since: Option<Timestamp>,
-    limit: Option<u32>,
-) -> Result<Vec<EntryView>, ServiceTrouble> {
-    let filter = HistoryFilter { host: host.cloned(), since, limit, ..HistoryFilter::default() };
-    Ok(read(&open(journal)?, &filter)?.iter().map(entry_view).collect())
+/// Which part of the history is wanted.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HistoryRequest {
+    pub host: Option<HostName>,
+    pub since: Option<Timestamp>,
+    /// The maximum number, counted from the newest.
+    pub limit: Option<u32>,
+    /// Whether the entries are folded into [`events`].
+    pub only_events: bool,
+}
+
+impl HistoryRequest {
+    /// The wanted entries, the oldest first.
+    pub fn read(&self, journal: &Journal) -> Result<Vec<EntryView>, JournalError> {
+        let HistoryRequest { host, since, limit, only_events } = self.clone();
+        let filter = HistoryFilter { host, since, limit, ..HistoryFilter::default() };
+        if only_events {
+            newest_events(journal, filter)
+        } else {
+            Ok(journal.history(&filter)?.iter().map(entry_view).collect())
+        }
+    }
+}
+
+pub fn history(journal: &Path, wanted: &HistoryRequest) -> Result<Vec<EntryView>, ServiceTrouble> {
+    wanted.read(&open(journal)?).map_err(|fault| as_trouble(&fault))
+}
+
+/// Reads the journal backwards until it has as many events as the limit of `filter`.
+fn newest_events(journal: &Journal, filter: HistoryFilter) -> Result<Vec<EntryView>, JournalError> {
+    let limit = filter.limit.unwrap_or(ENTRIES_AT_MOST).min(ENTRIES_AT_MOST) as usize;
+    let mut filter =
+        HistoryFilter { limit: Some(ENTRIES_PER_PAGE), with_departures: true, ..filter };
+
+    let mut rows = Vec::new();
+    while rows.len() < limit {
+        let page = journal.history(&filter)?;
+        let is_last = page.len() < ENTRIES_PER_PAGE as usize;
+        let page = if is_last { &page[..] } else { from_longest_pause(&page) };
+
+        let entries: Vec<_> = page.iter().map(entry_view).collect();
+        rows.extend(events(&entries).into_iter().rev());
+        if is_last {
+            break;
+        }
+        filter.before = page.first().map(|oldest| oldest.seq);
+    }
+
+    rows.truncate(limit);
+    rows.reverse();
+    Ok(rows)
+}
+
+/// The entries after the longest pause in the older half of `page`. A page that is cut there keeps
+/// the entries of each event together.
+fn from_longest_pause(page: &[StoredEntry]) -> &[StoredEntry] {
+    let pause_before = |index: &usize| page[*index].at.duration_since(page[index - 1].at);
+    &page[(1..page.len() / 2).max_by_key(pause_before).unwrap_or(0)..]
 }
 
 fn open(journal: &Path) -> Result<Journal, ServiceTrouble> {
@@ -119,7 +173,7 @@ pub struct SearchResults {
     pub looked_to: Option<Timestamp>,
 }
 
-/// A search reads the journal in pages of this many entries.
+/// The journal is read in pages of this many entries.
 const ENTRIES_PER_PAGE: u32 = 1_000;
 /// One search stops after this many pages. The caller can go on from [`SearchResults::before`].
 const PAGES_PER_SEARCH: usize = 10;
@@ -137,6 +191,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
     for _ in 0..PAGES_PER_SEARCH {
         let filter = HistoryFilter {
             host: criteria.host.clone(),
+            with_departures: true,
             operation: criteria.operation,
             before: found.before,
             limit: Some(ENTRIES_PER_PAGE),

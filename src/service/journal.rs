@@ -25,7 +25,7 @@ use std::path::Path;
 use std::time::Duration;
 
 pub use error::JournalError;
-pub use history::HistoryFilter;
+pub use history::{ENTRIES_AT_MOST, HistoryFilter};
 use jiff::Timestamp;
 pub use lock::lock_conflict;
 use lock::{had_a_journal, lock};

@@ -464,6 +464,22 @@ fn the_history_of_an_operation_is_found_by_its_number() {
 }
 
 #[test]
+fn the_limit_of_the_history_counts_events_however_many_steps_lie_between_them() {
+    let mut store = Journal::in_memory("home", "host1").unwrap();
+    for number in 0..30 {
+        let mut entries = vec![Entry::PolicyRefused { sentence: number.to_string() }];
+        entries.extend((0..100).map(|version| Entry::ConfigVersion { version }));
+        store.record(start().plus(Duration::from_mins(number)), &entries).unwrap();
+    }
+
+    let wanted = HistoryRequest { limit: Some(25), only_events: true, ..HistoryRequest::default() };
+    let rows = wanted.read(store.journal()).unwrap();
+
+    let expected: Vec<_> = (5..30).map(|number| format!("policy refused: {number}")).collect();
+    assert_eq!(rows.into_iter().map(|row| row.sentence).collect::<Vec<_>>(), expected);
+}
+
+#[test]
 fn a_search_for_the_name_of_a_guest_finds_the_entries_with_its_number() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");

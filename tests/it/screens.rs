@@ -4,6 +4,7 @@
 //! as a user would before you commit it.
 
 mod everyday;
+mod history;
 mod scene;
 mod time_off;
 mod web;

@@ -85,7 +85,11 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
     ("plan", &["spot plan"], ANSWERED),
     (
         "history",
-        &["spot history --host host3", "spot history --week", "spot history --bundle support.json"],
+        &[
+            "spot history --host host3 --since yesterday",
+            "spot history --week",
+            "spot history --bundle support.json",
+        ],
         ANSWERED,
     ),
     (

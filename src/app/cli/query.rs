@@ -9,26 +9,21 @@ use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::{Facts, active, active_with_ends};
 use spot_planner::status::week::Week;
 use spot_planner::status::{
-    BlockView, ClusterHistory, EntryKind, EntryView, GuestLeaseView, GuestNames, GuestView,
-    HereCode, History, HostView, LeaseView, ModeCode, OperationView, PlanView, PolicyView,
-    Published, Savings, Status, StoppedBySpotView, Usage, VotesView, WhyView, about, guest_names,
+    BlockView, ClusterHistory, EntryKind, GuestLeaseView, GuestNames, GuestView, HereCode, History,
+    HostView, LeaseView, ModeCode, OperationView, PlanView, PolicyView, Published, Savings, Status,
+    StoppedBySpotView, Usage, VotesView, WhyView, about, guest_names,
 };
 use spot_policy::Policy;
 use spot_remote::control::{HistoryDocument, Query};
-use spot_service::entry_view;
+use spot_service::HistoryRequest;
 use spot_service::journal::{HistoryFilter, Journal};
 
 use super::{HistoryArgs, StatusArgs, WhyArgs, narrow, show, watch};
 use crate::client::target::Target;
 use crate::client::{add_stopped_guests, query_service, unresponsive_service};
 use crate::connect::{self, journal_error};
-use crate::terminal::output::{self, Console, escaped};
+use crate::terminal::output::{self, Console};
 use crate::terminal::{Exit, OutputArgs};
-
-/// A request to PVE is followed by up to three receipts in the journal, which get no line of text.
-const ENTRIES_PER_LINE: u32 = 4;
-/// The most entries that the service returns at once.
-const ENTRIES_AT_MOST: u32 = 10_000;
 
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
@@ -121,49 +116,28 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         return week(service, args).await;
     }
 
-    // The text leaves receipts out, so more entries are fetched to fill `--last` lines.
-    let limit = if args.output.json { args.last } else { args.last * ENTRIES_PER_LINE };
-    let limit = limit.min(ENTRIES_AT_MOST);
-    let query = Query::History { host: args.host.clone(), since: None, limit: Some(limit) };
+    let wanted = super::history::request(args)?;
+    let HistoryRequest { host, since, limit, only_events } = wanted.clone();
+    let query = Query::History { host, since, limit, only_events };
     let history: History = match query_service(service, query).await? {
         Some(history) => history,
-        None => offline_state(service)?.history(args.host.clone(), limit)?,
+        None => offline_state(service)?.history(&wanted)?,
     };
 
-    if let Some(host) = &args.host
-        && history.entries.is_empty()
-    {
-        output::remark(&format!(
-            "The journal has nothing about {host}; spot status lists the hosts."
-        ));
-    }
-
+    let remark = super::history::remark(args, &wanted, history.entries.len());
     if args.output.json {
         output::json(&HistoryDocument::from(history))?
     } else {
         let console =
             Console::stdout(crate::now()).with_guest_names(fetch_guest_names(service).await);
-        let line = |entry: &EntryView| {
-            // Times in a sentence are shown relative to its entry.
-            let then = console.clone().at(entry.at);
-            vec![console.stamp(entry.at), then.localised(&escaped(&entry.describe()))]
-        };
+        let show = if only_events { super::history::events } else { super::history::every_entry };
+        output::raw(show(&console, &history.entries).as_bytes())?;
+    }
 
-        let mut shown: Vec<_> = history.entries.iter().filter(|entry| !entry.is_receipt).collect();
-        shown.dedup_by(|entry, previous| repeats_purpose(entry, previous));
-        let mut rows: Vec<_> = shown.into_iter().rev().take(args.last as usize).map(line).collect();
-        rows.reverse();
-        output::raw(output::table(&console, &rows).as_bytes())?;
+    if let Some(remark) = remark {
+        output::remark(&remark);
     }
     Ok(Exit::Success)
-}
-
-/// Whether `entry` is a request that says nothing beyond the purpose with which `previous` began its
-/// operation.
-fn repeats_purpose(entry: &EntryView, previous: &EntryView) -> bool {
-    entry.restates_purpose
-        && previous.kind == EntryKind::Begun
-        && entry.operation == previous.operation
 }
 
 async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
@@ -388,13 +362,11 @@ impl OfflineState {
         Ok(Week::of(&Published { policy, ..Published::unplanned(status) }, &past.on_times, host))
     }
 
-    fn history(&self, host: Option<HostName>, limit: u32) -> anyhow::Result<History> {
-        let filter = HistoryFilter { host, limit: Some(limit), ..HistoryFilter::default() };
-        let stored = self.journal.history(&filter).map_err(journal_error)?;
+    fn history(&self, wanted: &HistoryRequest) -> anyhow::Result<History> {
         Ok(History {
             version: spot_planner::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
-            entries: stored.iter().map(entry_view).collect(),
+            entries: wanted.read(&self.journal).map_err(journal_error)?,
         })
     }
 }

@@ -1,11 +1,13 @@
 //! Values typed on the command line: durations, times, host names; each with one sentence for wrong
 //! input.
 
+mod past;
 mod time;
 
 use std::time::Duration;
 
 use jiff::Timestamp;
+pub use past::{PastTime, past};
 use spot_model::{HostName, Vmid};
 use spot_service::GuestRef;
 pub use time::{Day, TypedTime, booking, start, time};

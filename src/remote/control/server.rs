@@ -13,7 +13,7 @@ use spot_planner::status::week::Week;
 use spot_planner::status::{
     Agenda, ClusterHistory, EntryView, History, Published, ServiceTrouble, Status,
 };
-use spot_service::Submission;
+use spot_service::{HistoryRequest, Submission};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
@@ -31,16 +31,9 @@ const WRITE_WITHIN: Duration = Duration::from_secs(10);
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
 
-/// Reads past entries: host, since, limit.
-pub type HistoryReader = Arc<
-    dyn Fn(
-            Option<&spot_model::HostName>,
-            Option<jiff::Timestamp>,
-            Option<u32>,
-        ) -> Result<Vec<EntryView>, ServiceTrouble>
-        + Send
-        + Sync,
->;
+/// Reads past entries.
+pub type HistoryReader =
+    Arc<dyn Fn(&HistoryRequest) -> Result<Vec<EntryView>, ServiceTrouble> + Send + Sync>;
 
 /// How long backups took since an instant, if any did.
 pub type BackupDurationReader = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
@@ -379,8 +372,8 @@ impl ControlServer {
                 Ok(agenda) => serde_json::to_value(agenda),
                 Err(trouble) => return ServerMessage::Error(trouble),
             },
-            Query::History { host, since, limit } => {
-                match (self.read_history)(host.as_ref(), since, limit) {
+            Query::History { host, since, limit, only_events } => {
+                match (self.read_history)(&HistoryRequest { host, since, limit, only_events }) {
                     Ok(entries) => serde_json::to_value(History {
                         version: spot_planner::status::VERSION,
                         cluster: status.cluster.clone(),

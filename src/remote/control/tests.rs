@@ -58,8 +58,8 @@ fn fixture() -> Fixture {
         mailbox,
         published: publications.subscribe(),
         entries: entries.clone(),
-        read_history: Arc::new(|host, _since, limit| match host.map(HostName::as_str) {
-            Some("host3") => Ok((0..u64::from(limit.unwrap_or(2))).map(entry).collect()),
+        read_history: Arc::new(|wanted| match wanted.host.as_ref().map(HostName::as_str) {
+            Some("host3") => Ok((0..u64::from(wanted.limit.unwrap_or(2))).map(entry).collect()),
             Some(_) | None => {
                 Err(ServiceTrouble { sentence: "no journal".into(), remedy: "start spot".into() })
             }
@@ -164,7 +164,12 @@ async fn clients_read_what_was_published() {
     let plan = client.query(Query::Plan).await.unwrap();
     assert_eq!(plan["version"], 1);
 
-    let history = Query::History { host: Some("host3".into()), since: None, limit: Some(3) };
+    let history = Query::History {
+        host: Some("host3".into()),
+        since: None,
+        limit: Some(3),
+        only_events: false,
+    };
     assert_eq!(client.query(history).await.unwrap()["entries"].as_array().unwrap().len(), 3);
 }
 
@@ -179,7 +184,7 @@ async fn an_unavailable_document_is_an_error_with_a_remedy() {
     );
     let no_policy = fault(Query::Agenda { days: 7, from: None }).await;
     assert!(no_policy.remedy().starts_with("spot check"), "{no_policy}");
-    let history = Query::History { host: None, since: None, limit: None };
+    let history = Query::History { host: None, since: None, limit: None, only_events: false };
     assert_eq!(fault(history).await.remedy(), "start spot");
 }
 

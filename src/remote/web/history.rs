@@ -1,7 +1,5 @@
 //! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
 
-mod folding;
-
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
@@ -11,7 +9,7 @@ use spot_messages::web_user;
 use spot_model::HostName;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{EntryView, ServiceTrouble, escaped};
-use spot_service::{HistorySearch, SearchResults};
+use spot_service::{HistorySearch, SearchResults, events, is_failure};
 
 use super::page::{PageContext, encoded, host_path};
 use super::prose::user_name;
@@ -19,6 +17,8 @@ use super::{Web, login, under_way};
 
 /// Entries on one page.
 const ENTRIES_PER_PAGE: usize = 100;
+/// Most entries are steps, so this many give a similar number of rows.
+const ENTRIES_PER_PAGE_OF_EVENTS: usize = 500;
 /// The most search words; further ones are ignored.
 const WORDS: usize = 8;
 /// The most entries of one operation; a failed wake has about a hundred.
@@ -80,7 +80,10 @@ pub(super) async fn page(
         words,
         guest_names: ctx.guest_names().clone(),
         before,
-        limit: ENTRIES_PER_PAGE,
+        limit: match wanted.detail() {
+            Detail::EventsOnly => ENTRIES_PER_PAGE_OF_EVENTS,
+            Detail::EveryStep => ENTRIES_PER_PAGE,
+        },
     };
     let found = newest_first(&web, search).await;
 
@@ -245,35 +248,26 @@ pub(super) fn list(
     };
 
     let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
-    let only_events = detail == Detail::EventsOnly;
-    let mut rows = without_repeats(&found.entries);
-    if only_events {
-        let events = folding::events(&found.entries);
-        rows.retain(|(entry, _)| events.contains(&entry.seq));
-    }
-    let visit_of =
-        |entry| if only_events { folding::visit_of(entry, &found.entries) } else { None };
+    let shown = match detail {
+        Detail::EventsOnly => events(&found.entries).into_iter().rev().collect(),
+        Detail::EveryStep => found.entries.clone(),
+    };
+    let rows = without_repeats(&shown);
 
     html! {
         @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
             @for day in rows.chunk_by(|(entry, _), (next, _)| date(entry) == date(next)) {
                 li.day { (date(day[0].0)) }
-                @for (entry, times) in day { (row(ctx, entry, visit_of(*entry), *times)) }
+                @for (entry, times) in day { (row(ctx, entry, *times)) }
             }
         }
     }
 }
 
-/// `visit` is the request at a door that has caused the entry.
-fn row(
-    ctx: &PageContext<'_>,
-    entry: &EntryView,
-    visit: Option<&EntryView>,
-    times: usize,
-) -> Markup {
+fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize) -> Markup {
     html! {
-        li.failed[folding::is_failure(entry)] data-kind=(entry.kind) {
+        li.failed[entry.source.as_deref().is_some_and(is_failure)] data-kind=(entry.kind) {
             time datetime=(entry.at.to_string()) {
                 (ctx.local.at(entry.at).strftime("%H:%M:%S").to_string())
             }
@@ -286,7 +280,6 @@ fn row(
                 }
             }
             span.what {
-                @if let Some(visit) = visit { (ctx.sentence(&visit.sentence)) " " }
                 // Anybody can type any name at the login, so the record says where it came from.
                 (ctx.sentence_naming(&web_user::reworded(&entry.sentence), &names_in(entry)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }

@@ -10,12 +10,14 @@ use spot_model::{HostName, Vmid};
 use super::{Journal, JournalError, StoredEntry, from_nanoseconds, nanoseconds};
 
 /// The maximum number of past entries returned at once.
-const ENTRIES_AT_MOST: u32 = 10_000;
+pub const ENTRIES_AT_MOST: u32 = 10_000;
 
 /// The criteria for reading past entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistoryFilter {
     pub host: Option<HostName>,
+    /// Also the migrations away from `host`, which are filed under their target.
+    pub with_departures: bool,
     pub since: Option<Timestamp>,
     /// Only entries older than this one.
     pub before: Option<u64>,
@@ -39,12 +41,15 @@ impl Journal {
 
         let rows: Vec<EntryRow> = self.rows(
             "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
-             WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
+             WHERE (?1 IS NULL OR host = ?1
+                    OR ?7 AND kind IN ('guest_moved', 'guest_moved_away')
+                    AND entry ->> '$.from' = ?1)
+             AND at >= ?2 AND seq < ?4
              AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
              AND (?6 IS NULL OR kind IN ('begun', 'progress', 'quorum_checked')
                   AND entry ->> '$.id' = ?6)
              ORDER BY seq DESC LIMIT ?3",
-            params![host, since, limit, before, kinds, operation],
+            params![host, since, limit, before, kinds, operation, filter.with_departures],
             EntryRow::read,
         )?;
         rows.into_iter().rev().map(|row| row.into_stored(self)).collect()

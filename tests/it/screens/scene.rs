@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_model::{Here, HostName};
+use spot_model::Here;
 use spot_planner::status::{EntryView, Published};
 use spot_policy::text::{PolicyFile, render};
 use spot_remote::control::{
@@ -246,14 +246,11 @@ impl Scene {
     fn control(&self) -> ControlServer {
         let journal = self.directory.path().join("journal.db");
         let for_past = journal.clone();
-        let read_history = move |host: Option<&HostName>, since, limit| {
-            spot_service::history(&journal, host, since, limit)
-        };
         ControlServer {
             mailbox: tokio::sync::mpsc::channel(1).0,
             published: tokio::sync::watch::channel(self.published()).1,
             entries: tokio::sync::broadcast::Sender::new(1),
-            read_history: Arc::new(read_history),
+            read_history: Arc::new(move |wanted| spot_service::history(&journal, wanted)),
             read_past: Arc::new(move |from| spot_service::timeline(&for_past, from)),
             backup_took: Arc::new(|_| None),
             restart_check: Arc::new(|| None),

@@ -14,7 +14,6 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use spot_backend::Backend;
-use spot_model::HostName;
 use spot_planner::status::{EntryView, Price, ServiceTrouble};
 use spot_pve::Secret;
 use spot_remote::control::ControlServer;
@@ -146,14 +145,11 @@ pub async fn open<S: Backend>(
 /// The API, through which the command line reaches the demo's service.
 fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceFeed) -> web::Api {
     let journal = folder.journal();
-    let read_history = move |host: Option<&HostName>, since, limit| {
-        spot_service::history(&journal, host, since, limit)
-    };
     let control = ControlServer {
         mailbox: feed.mailbox.clone(),
         published: feed.published.clone(),
         entries: relayed(service.entries().subscribe()),
-        read_history: Arc::new(read_history),
+        read_history: Arc::new(move |wanted| spot_service::history(&journal, wanted)),
         read_past: feed.past.clone(),
         backup_took: Arc::new(|_| None),
         // A demo has no spot.yaml that could change or be reloaded.

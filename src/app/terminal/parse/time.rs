@@ -79,7 +79,7 @@ impl Day {
 }
 
 impl TypedTime {
-    fn read(text: &str) -> Option<TypedTime> {
+    pub(super) fn read(text: &str) -> Option<TypedTime> {
         let text = &with_clock_times(text);
         if text.trim().eq_ignore_ascii_case("now") {
             Some(TypedTime::Now)
@@ -112,7 +112,7 @@ impl TypedTime {
     }
 
     /// The instant on the day of `earliest`, or on the first day after it that fits.
-    fn on_or_after(self, today: Date, earliest: &Zoned) -> Option<Timestamp> {
+    pub(super) fn on_or_after(self, today: Date, earliest: &Zoned) -> Option<Timestamp> {
         let date = |day: Day| day.date(today, earliest.date());
         let civil = match self {
             TypedTime::Now => return Some(earliest.timestamp()),

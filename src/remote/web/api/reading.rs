@@ -49,8 +49,12 @@ pub(super) async fn agenda(caller: ApiCaller, uri: Uri) -> Result<Response, ApiE
 pub(super) async fn history(caller: ApiCaller, uri: Uri) -> Result<Response, ApiError> {
     let options = Options::read(&uri, &[], &["host", "last"])?;
     let limit = options.number("last", ENTRIES_AT_MOST)?.or(Some(ENTRIES));
-    let query =
-        Query::History { host: options.text("host").map(HostName::new), since: None, limit };
+    let query = Query::History {
+        host: options.text("host").map(HostName::new),
+        since: None,
+        limit,
+        only_events: false,
+    };
     let history: History = serde_json::from_value(document(&caller, query).await?)
         .expect("the service has just written it");
     Ok(json(StatusCode::OK, &HistoryDocument::from(history)))

@@ -1,0 +1,85 @@
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::*;
+use crate::entry_view;
+use crate::journal::StoredEntry;
+
+/// The sentences of the rows for these entries, each of which comes with its second.
+fn rows(journal: &[(i64, Value)]) -> Vec<String> {
+    let view = |(seq, (second, json)): (u64, &(i64, Value))| {
+        entry_view(&StoredEntry {
+            seq,
+            at: Timestamp::from_second(*second).unwrap(),
+            monotonic: Duration::ZERO,
+            cluster: "home".into(),
+            term: 1,
+            kind: json["entry"].as_str().unwrap().into(),
+            host: Some("host3".into()),
+            guest: serde_json::from_value(json["guest"].clone()).unwrap(),
+            entry: serde_json::from_value(json.clone()).unwrap(),
+        })
+    };
+    let entries: Vec<_> = (1..).zip(journal).map(view).collect();
+    events(&entries).into_iter().map(|row| row.sentence).collect()
+}
+
+fn begun(purpose: Move) -> Value {
+    json!(Entry::Begun { id: 1, purpose, because: "a reason".into() })
+}
+
+fn host_is_off() -> Value {
+    json!({ "entry": "host_left", "host": "host3", "leaving": "ours" })
+}
+
+fn lease_for_guest() -> Value {
+    json!({ "entry": "lease_granted", "host": "host3", "wants": "awake", "by": "anna", "guest": 301 })
+}
+
+fn guest_runs() -> Value {
+    json!({ "entry": "guest_back", "guest": 301, "host": "host3", "why": "started by spot" })
+}
+
+#[test]
+fn a_power_off_without_votes_is_one_row_that_claims_success_only_once_the_host_is_off() {
+    let journal = [(0, begun(Move::PowerOff("host3".into()))), (12, host_is_off())];
+
+    assert_eq!(rows(&journal), ["powered off host3: a reason"]);
+    assert_eq!(rows(&journal[..1]), ["began to power off host3: a reason"]);
+    assert_eq!(rows(&journal[1..]), ["host3 is off"]);
+}
+
+#[test]
+fn a_start_shares_the_row_of_its_command_unless_it_is_late() {
+    let start = begun(Move::Place(Vmid(301), "host3".into()));
+    let started_at =
+        |second| rows(&[(0, lease_for_guest()), (1, start.clone()), (second, guest_runs())]);
+
+    let soon = started_at(4);
+    assert!(soon.len() == 1 && soon[0].ends_with("; started after 4 s"), "{soon:?}");
+    assert_eq!(started_at(3_600)[1..], ["started guest 301 on host3: a reason"]);
+}
+
+#[test]
+fn a_visit_at_a_door_is_one_row_that_names_the_client() {
+    let called = Entry::DoorCalled {
+        door: "door play".into(),
+        caller: spot_model::door::Caller { client: [192, 0, 2, 5].into(), port: None },
+        host: "host3".into(),
+        guest: Some(Vmid(301)),
+        reconnects: false,
+    };
+
+    let rows = rows(&[(0, json!(called)), (0, lease_for_guest())]);
+
+    assert!(rows.len() == 1 && rows[0].starts_with("192.0.2.5 sent a request"), "{rows:?}");
+}
+
+#[test]
+fn a_block_has_a_row_unless_it_is_lifted_within_a_minute() {
+    let block = |entry| json!({ "entry": entry, "code": "backup_running", "host": "host3", "sentence": "a backup" });
+    let lifted_at = |second| rows(&[(0, block("held")), (second, block("hold_lifted"))]);
+
+    assert_eq!(lifted_at(20), [""; 0]);
+    assert_eq!(lifted_at(600), ["the power-off of host3 waits: a backup"]);
+}
