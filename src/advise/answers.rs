@@ -164,6 +164,27 @@ impl HostHours {
     /// What is proposed for a host of which nothing is known.
     pub const AT_NIGHT: HostHours =
         HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
+
+    /// On between these times, and otherwise off.
+    pub fn on(days: Weekdays, from: Time, until: Time) -> HostHours {
+        if days == Weekdays::ALL {
+            HostHours::Off { days, from: until, until: from }
+        } else {
+            HostHours::On { days, from, until }
+        }
+    }
+
+    /// The hours as they are typed at a terminal. Daily hours are given by their shorter part.
+    pub fn with_on_or_off(self) -> String {
+        let HostHours::Off { days, from, until } = self else { return self.to_string() };
+        let minutes_off = from.duration_until(until).as_mins().rem_euclid(24 * 60);
+
+        if days == Weekdays::ALL && minutes_off > 12 * 60 {
+            format!("on {}-{}", clock(until), clock(from))
+        } else {
+            format!("off {self}")
+        }
+    }
 }
 
 impl fmt::Display for HostHours {
@@ -210,12 +231,10 @@ impl FromStr for HostHours {
             .filter(|(from, until)| from != until)
             .ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
 
-        Ok(if !is_on {
-            HostHours::Off { days, from, until }
-        } else if days == Weekdays::ALL {
-            HostHours::Off { days, from: until, until: from }
+        Ok(if is_on {
+            HostHours::on(days, from, until)
         } else {
-            HostHours::On { days, from, until }
+            HostHours::Off { days, from, until }
         })
     }
 }

@@ -25,6 +25,7 @@ pub mod reading;
 pub mod replication;
 pub mod roles;
 mod rules;
+mod saved_hours;
 pub mod savings;
 pub mod summary;
 pub mod time_zone;

@@ -27,6 +27,15 @@ pub struct Weekdays([bool; 7]);
 impl Weekdays {
     pub const ALL: Weekdays = Weekdays([true; 7]);
 
+    /// The days with these numbers, of which there is at least one. 7 is Monday again.
+    pub(super) fn of(numbers: impl Iterator<Item = usize>) -> Weekdays {
+        let mut days = [false; 7];
+        for number in numbers {
+            days[number % 7] = true;
+        }
+        Weekdays(days)
+    }
+
     /// `Mon-Fri`, `sun..thu` or `Sat,Sun`; nothing means every day.
     pub(super) fn read(text: &str) -> Option<Weekdays> {
         if text.is_empty() {
@@ -51,7 +60,7 @@ impl Weekdays {
         if self == Weekdays::ALL { String::new() } else { day_names(&self.numbers()) + " " }
     }
 
-    fn numbers(self) -> Vec<usize> {
+    pub(super) fn numbers(self) -> Vec<usize> {
         (0..7).filter(|day| self.0[*day]).collect()
     }
 

@@ -284,7 +284,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 
     let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
     home.write("policies/home.yaml", &edited);
-    let (code, out, err) = typed(&home, &["9", "1", "hours", "1-7", "4", "", "55", ""]);
+    let (code, out, err) = typed(&home, &["9", "1", "hours", "1-7", "off", "4", "", "55", ""]);
     assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
     assert!(lines.iter().all(|line| out.contains(line)), "{out}");
     assert!(out.contains("On daily from 07:00 to 01:00."), "{out}");
@@ -307,9 +307,30 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn it_asks_what_bare_hours_mean_and_offers_the_saved_ones_next_time() {
+    let home = Home::without_policy(&without_gpu(), SPEED);
+    let question = "Should host2 be on or off in these hours?";
+    let window = r#"from: "18:00", to: "23:30""#;
+
+    let (code, out, err) = typed(&home, &["1", "hours", "18:00-23:30", "", ""]);
+    assert!(code == 0 && err.contains(question), "{out}{err}");
+    assert!(home.read("policies/home.yaml").contains(window), "{out}{err}");
+
+    let (code, out, err) = typed(&home, &["1", "hours", "", ""]);
+    let asked = err.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(code == 0 && asked.contains("[on 18:00-23:30]"), "{out}{err}");
+    assert!(!err.contains(question), "{err}");
+    assert!(home.read("policies/home.yaml").contains(window), "{out}{err}");
+
+    advise(&home, &["--yes", "--write", "--off", "host2=18:00-23:30"]);
+    assert!(home.read("policies/home.yaml").contains(r#"from: "23:30", to: "18:00""#));
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
     let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
-    let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", "n", ""]);
+    let (code, out, err) = typed(&home, &["23:30-06:00", "", "3", "1", "n", ""]);
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
 
     let (before, after) = out.rsplit_once("WHAT HAS CHANGED").expect(&out);

@@ -3,6 +3,7 @@
 
 use std::net::Ipv4Addr;
 
+use jiff::civil::Time;
 use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover, QnetdPlace};
 use spot_advise::choices::{StopRisk, StuckGuest};
 use spot_advise::dependencies::{self, DeclaredNeeds};
@@ -36,6 +37,17 @@ pub struct Interview<'a> {
     pub unchangeable_policy: Option<&'a Policy>,
 }
 
+fn says_on_or_off(hours: &str) -> bool {
+    let first_word = hours.split_whitespace().next().unwrap_or_default();
+    ["on", "off"].iter().any(|word| word.eq_ignore_ascii_case(first_word))
+}
+
+/// Whether these hours include 04:00, when hardly anybody wants a host to be on.
+fn includes_night(from: Time, until: Time) -> bool {
+    let night = Time::constant(4, 0, 0, 0);
+    if from < until { (from..until).contains(&night) } else { !(until..from).contains(&night) }
+}
+
 impl Interview<'_> {
     /// Asks for what the cluster cannot tell: where its QDevice runs, hours without a history, and
     /// the server of a storage.
@@ -64,7 +76,7 @@ impl Interview<'_> {
                  screen. In which hours may {} be off? Type `always` for only on demand",
                 list(&hosts)
             );
-            let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
+            let hours = self.hours(&text, &list(&hosts), HostHours::AT_NIGHT)?;
             self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
         }
 
@@ -137,12 +149,29 @@ impl Interview<'_> {
         Ok(self.prompter.text(question, read)?.expect("a terminal gives an answer"))
     }
 
+    /// Asks for the hours of `hosts`, and what they mean if neither `on` nor `off` was typed.
+    fn hours(&mut self, text: &str, hosts: &str, proposal: HostHours) -> anyhow::Result<HostHours> {
+        let read = |typed: &str| Ok((typed.parse::<HostHours>()?, says_on_or_off(typed)));
+        let (hours, is_clear) = self.text(text, &proposal.with_on_or_off(), read)?;
+        let HostHours::Off { days, from, until } = hours else { return Ok(hours) };
+        if is_clear {
+            return Ok(hours);
+        }
+
+        let question = format!("Should {hosts} be on or off in these hours?");
+        let items =
+            [format!("On {hours}, and otherwise off"), format!("Off {hours}, and otherwise on")];
+        let meanings = [HostHours::on(days, from, until), hours];
+        let likely = usize::from(includes_night(from, until));
+        Ok(meanings[self.prompter.menu(&question, &items, likely)?])
+    }
+
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
         let needs = review.advice.needs.iter().find(|needs| needs.name == *host);
         let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours);
         let typed = match current {
             HostHours::Off { .. } | HostHours::On { .. } => current,
-            _ => HostHours::AT_NIGHT,
+            _ => self.home.saved_hours(host).unwrap_or(HostHours::AT_NIGHT),
         };
 
         let mut choices = Vec::new();
@@ -165,8 +194,7 @@ impl Interview<'_> {
                 "When is {host} off or on? Type for example `off 01:00-07:00`, `on 17:00-23:00` \
                  or `on Mon-Fri 17:00-23:00`"
             );
-            let off = if matches!(typed, HostHours::Off { .. }) { "off " } else { "" };
-            chosen = self.text(&text, &format!("{off}{typed}"), str::parse)?;
+            chosen = self.hours(&text, host.as_str(), typed)?;
         }
 
         if chosen == HostHours::AlwaysOn {
