@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 #
-# The home of `spot demo`: three hosts with one vote each, as the installer of PVE leaves them.
+# Three hosts with one vote each, as the installer of PVE leaves them.
 #
 #   host1   low power, always on: router, Home Assistant, spot itself
 #   host2   medium power, needed in the evenings: Jellyfin, Minecraft, Paperless
@@ -9,7 +9,8 @@
 # The quorum needs two of the three hosts, so host2 stays on for its vote whenever host3 is off.
 # In policies/three-tiers, host1 has more votes, and both can be off together.
 #
-# Check this file with `spot check policies/default-votes`; try it with `spot demo`.
+# Check this file with `spot check policies/default-votes`; try it with
+# `spot demo --policies policies/default-votes`.
 
 timezone: Europe/Berlin
 

@@ -1,4 +1,5 @@
-# The simulated cluster of `spot demo`, for policies/default-votes: a Monday morning, on which host2 is on for its vote.
+# A simulated cluster for policies/default-votes: a Monday morning, on which host2 is on for its vote.
+# `spot demo --policies` uses it if no `--world` is given.
 # No storage is shared. The disks of the guests that migrate are replicated with ZFS.
 cluster: homelab
 timezone: Europe/Berlin

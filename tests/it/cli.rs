@@ -958,16 +958,16 @@ fn the_demo_shows_a_day_without_a_violation() {
         (&summary["guests_lost"], &summary["seconds_without_quorum"]),
         (&0.into(), &0.into())
     );
-    for some in ["wakes", "power_offs", "migrations", "restarts", "refusals"] {
+    for some in ["wakes", "power_offs", "migrations"] {
         assert!(summary[some].as_u64().is_some_and(|count| count >= 1), "{some}: {summary}");
     }
     assert!(summary["awake_hours"]["host1"].as_f64().is_some_and(|hours| hours > 23.9));
 
     let has_kind = |kind: &str| events.iter().any(|event| event["kind"] == kind);
     assert!(has_kind("lease_granted"));
-    assert!(events.iter().any(|event| event["what"] == "blocked: a backup runs on host3"));
-    // host2 sleeps while host3 is on and has the vote.
-    for (host, at_most) in [("host2", 22.0), ("host3", 5.0)] {
+    assert!(has_kind("sleep_postponed") && has_kind("quorum_checked"));
+    assert_eq!(events.iter().filter(|event| event["kind"] == "started").count(), 1, "one run");
+    for (host, at_most) in [("host2", 8.0), ("host3", 5.0)] {
         assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < at_most), "{summary}");
     }
 
@@ -980,18 +980,24 @@ fn the_demo_shows_a_day_without_a_violation() {
 
 #[test]
 #[ignore = "slow; tests/run cli runs it"]
-fn the_demo_tells_its_day_in_about_forty_lines() {
-    let demo = spot().arg("demo").env("COLUMNS", "80").output().expect("it runs");
+fn the_demo_tells_a_day_with_default_votes_in_about_forty_lines() {
+    let policies = spot_testkit::root().join("policies/default-votes");
+    let demo = spot()
+        .args(["demo", "--policies"])
+        .arg(policies)
+        .env("COLUMNS", "80")
+        .output()
+        .expect("it runs");
     let (code, out, err) = exit_and_output(&demo);
     assert_eq!(code, 0, "{err}");
 
-    let (day, _) = out.split_once("The same day with 3 votes").expect(&out);
-    assert!(day.lines().count() <= 38, "{out}");
+    let (day, _) = out.split_once("What to try next").expect(&out);
+    assert!(day.lines().count() <= 42, "{out}");
     for once in [
         "the power-off of host3 waits: a backup runs on host3",
         "guest desktop runs only on host3, so it is shut down while host3 is off",
         "host2 is off: nothing needs it",
-        "quorum check passed: 2 of 3 votes remain without host2 (2 needed)",
+        "quorum check for host2: 2 of 3 votes remain, and 2 are needed",
         "▒ quorum",
         "guest minecraft moved host2 → host3 by live migration",
         "refused: host2 stays on",

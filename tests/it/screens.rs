@@ -9,7 +9,8 @@ mod scene;
 mod time_off;
 mod web;
 
-use scene::{Scene, assert_snapshot, screen, three_tiers};
+pub use scene::assert_snapshot;
+use scene::{Scene, screen, three_tiers};
 
 use crate::fixture::{Home, SECRET};
 

@@ -7,9 +7,9 @@
 
 mod advice;
 mod backend;
+mod default_votes;
 mod home;
 mod hours;
-mod more_votes;
 mod narrator;
 mod page;
 mod past_week;
@@ -47,8 +47,8 @@ use tokio::sync::{Notify, mpsc, oneshot, watch};
 use super::bundle::Bundle;
 use super::{DemoArgs, simulate};
 use crate::connect::journal_error;
-use crate::terminal::Exit;
 use crate::terminal::output::{self, Console, Style};
+use crate::terminal::{Exit, hints};
 
 /// This long after a command, the service knows whether it can be carried out.
 const JUDGED_WITHIN: Duration = Duration::from_secs(40);
@@ -86,8 +86,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let (annotations, annotation_receiver) = mpsc::unbounded_channel();
     let publications = Publications::default();
     let backend = backend(&policy, &world, &clock, log);
-    let backend =
-        DemoBackend::new(backend, world.clone(), publications.clone(), annotations.clone());
+    let backend = DemoBackend::new(backend, world.clone(), publications.clone());
 
     let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
     let store = journal(folder.as_ref(), &cluster)?;
@@ -102,7 +101,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
 
     let narrator =
         Narrator::new(printer, world.clone(), annotation_receiver, output_closed.clone());
-    narrator.print_introduction(days, &policy, bundle)?;
+    narrator.print_introduction(days, &policy, &origin)?;
     let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
     let (mailbox, submissions) = mpsc::channel(MAILBOX_SIZE);
@@ -121,6 +120,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
     let user = User { clock: clock.clone(), mailbox, published: published.clone(), annotations };
+    user.announce_films(script.films(days));
     let user_task = user.send_commands(script.commands(days), length, end_sender, setting_up);
     let user_task = tokio::task::spawn_local(user_task);
 
@@ -135,12 +135,13 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         summary.print_json()?;
     } else {
         let published = published.borrow().clone();
-        let remedy = vote_remedy(args, &origin);
+        let remedy = vote_remedy(&origin);
         print_hours(&console, &store, &published, &tally, remedy, start..clock.true_instant())?;
         summary.print_briefly(&console)?;
 
-        if remedy == VoteRemedy::SecondRun {
-            more_votes::show(&console, days, &published.status.savings).await?;
+        // Random faults, or the commands of the web UI's visitors, would distort a comparison.
+        if matches!(origin, Origin::Readme) && args.seed.is_none() && args.page.is_none() {
+            default_votes::show(&console, days, &published.status.savings).await?;
         }
         if bundle.is_none() {
             suggest(&console, args)?;
@@ -150,13 +151,10 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
 }
 
-fn vote_remedy(args: &DemoArgs, origin: &Origin) -> VoteRemedy {
-    // Random faults, or the commands of the web UI's visitors, would distort a comparison.
-    let is_built_in_day = args.policies.is_none() && args.seed.is_none() && args.page.is_none();
+fn vote_remedy(origin: &Origin) -> VoteRemedy {
     match origin {
-        Origin::BuiltIn if is_built_in_day => VoteRemedy::SecondRun,
         Origin::BuiltIn => VoteRemedy::VotesOrQDevice,
-        Origin::WorldFile | Origin::Bundle(_) => VoteRemedy::Advice,
+        Origin::Readme | Origin::WorldFile | Origin::Bundle(_) => VoteRemedy::Advice,
     }
 }
 
@@ -258,20 +256,39 @@ fn print_hours(
 
 /// Ends with the commands that a new user tries next.
 fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
+    let home = home_options(args);
     let first = match args.page {
-        Some(_) => ("demo --seed 7", "the same day with random faults"),
-        None => ("demo --page 127.0.0.1:8010", "the same home in the web UI"),
+        Some(_) => (format!("demo{home} --seed 7"), "the same day with random faults"),
+        None => (format!("demo{home} --page 127.0.0.1:8010"), "the same home in the web UI"),
     };
     let commands = [
         first,
-        ("demo --setup", "the setup, as a simulation"),
-        ("setup", "the setup of your own cluster"),
+        ("demo --setup".to_owned(), "the setup, as a simulation"),
+        ("setup".to_owned(), "the setup of your own cluster"),
     ];
 
     let program = program();
     let rows = commands.map(|(command, what)| vec![format!("  {program} {command}"), what.into()]);
+    // A command with paths leaves no room for a second column.
+    let list = if home.is_empty() {
+        output::table(console, &rows)
+    } else {
+        rows.map(|row| row.join("\n      ") + "\n").concat()
+    };
+
     let title = console.style(Style::Bold, "What to try next");
-    Ok(output::raw(format!("\n{title}\n{}", output::table(console, &rows)).as_bytes())?)
+    Ok(output::raw(format!("\n{title}\n{list}").as_bytes())?)
+}
+
+/// The options that select the home of this demo, each with a space before it.
+fn home_options(args: &DemoArgs) -> String {
+    let mut options = String::new();
+    for (option, path) in [("--policies", &args.policies), ("--world", &args.world)] {
+        if let Some(path) = path {
+            options += &format!(" {option} {}", hints::quoted(&path.to_string_lossy()));
+        }
+    }
+    output::escaped(&options)
 }
 
 /// The program as it was called, because after `cargo run` it is not on the path.
@@ -298,14 +315,16 @@ impl User {
         mut working: WorkGuard,
     ) {
         let start = self.clock.true_instant();
-        for UserCommand { at, command, typed } in commands {
+        for next in commands {
+            let line = next.describe();
+            let UserCommand { at, command, .. } = next;
             let after = at.duration_since(start).unsigned_abs();
             working = self.clock.sleep_until(after, working).await;
             if self.is_pointless(&command) {
                 continue;
             }
 
-            self.report(Annotation::Typed(format!("{} runs `{typed}`", script::USER)));
+            self.report(Annotation::Typed(line));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
             if self.mailbox.send(submission).await.is_err() {
@@ -322,6 +341,16 @@ impl User {
         // An error means that the service has ended already.
         let _ = end_sender.send(());
         drop(working);
+    }
+
+    /// Hands the lines about films to the narrator, which prints each at its time.
+    fn announce_films(&self, films: Vec<Range<Timestamp>>) {
+        for film in films {
+            let begins = format!("{} starts a film on jellyfin", script::USER);
+            let ends = "the film ends; jellyfin counts as in use for a little longer".to_owned();
+            self.report_at(film.start, Annotation::Activity(begins));
+            self.report_at(film.end, Annotation::Activity(ends));
+        }
     }
 
     /// Nobody turns off a host that is off.
@@ -348,8 +377,12 @@ impl User {
     }
 
     fn report(&self, event: Annotation) {
+        self.report_at(self.clock.true_instant(), event);
+    }
+
+    fn report_at(&self, at: Timestamp, event: Annotation) {
         // An error means that the output was closed, which ends the demo.
-        let _ = self.annotations.send((self.clock.true_instant(), event));
+        let _ = self.annotations.send((at, event));
     }
 }
 

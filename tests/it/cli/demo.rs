@@ -1,13 +1,15 @@
 //! What `spot demo` says about the votes and the savings of a home.
 
 use std::fs;
+use std::os::unix::process::CommandExt;
 
 use serde_json::Value;
 use spot_testkit::root;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
-use crate::fixture::{run, spot};
+use crate::fixture::{exit_and_output, run, spot};
+use crate::screens::assert_snapshot;
 
 fn example(path: &str) -> String {
     fs::read_to_string(root().join("policies").join(path)).expect(path)
@@ -65,30 +67,37 @@ fn the_command_of_the_three_tiers_shows_both_hosts_asleep() {
     assert_eq!(code, 0, "{said}");
     assert!(half_hours_with_both_off(&said) >= 24, "{said}");
     assert!(!said.contains("needed its vote") && !said.contains("spot down"), "{said}");
+    assert!(said.contains(&format!("{command} --page 127.0.0.1:8010\n")), "{said}");
+    assert!(!said.contains("The same day"), "{said}");
 }
 
 #[test]
 #[ignore = "slow; tests/run cli runs it"]
-fn the_built_in_day_is_repeated_with_more_votes() {
-    let (code, said) = run(spot().arg("demo"));
+fn the_built_in_day_is_repeated_with_the_default_votes() {
+    let mut demo = spot();
+    demo.arg0("spot").arg("demo").env("COLUMNS", "80");
+    let (code, said, errors) = exit_and_output(&demo.output().expect("it runs"));
 
-    assert_eq!(code, 0, "{said}");
-    let (first, second) = said.split_once("The same day with 3 votes for host1").expect(&said);
-    assert_eq!(half_hours_with_both_off(first), 0, "{said}");
-    assert!(half_hours_with_both_off(second) >= 24, "{said}");
+    assert_eq!(code, 0, "{said}{errors}");
+    assert_snapshot("demo", &said);
 
-    // A whole demo of that home saves as much, and has no second run.
-    let policy = example("default-votes/home.yaml")
-        .replace("    tier: medium\n", "    tier: medium\n    wake: { proven: true }\n");
-    let world = example("worlds/default-votes.yaml")
-        .replace("host1, votes: 1", "host1, votes: 3")
-        .replace("boot_seconds: 60", "state: off");
-    let with_votes = demo(&policy, Some(&world));
-    let measured = number_after(&with_votes, " EUR (") - number_after(first, " EUR (");
-    let stated = number_after(second, "saves another ");
-    assert!((measured - stated).abs() < 0.1 * stated, "{said}{with_votes}");
-    assert!(with_votes.contains("3 of 5 votes remain without host2 (3 needed)"), "{with_votes}");
-    assert!(!with_votes.contains("The same day"), "{with_votes}");
+    let (first, second) = said.split_once("The same day with PVE's default").expect(&said);
+    assert!(half_hours_with_both_off(first) >= 20, "{said}");
+    assert_eq!(half_hours_with_both_off(second), 0, "{said}");
+
+    // host2 draws 35 W while it is on for its vote, and a kWh costs 0.32 EUR.
+    let hours = half_hours_with_both_off(first) as f64 / 2.0;
+    let expected = hours * 0.035 * 0.32 * 365.0;
+    assert!((number_after(second, "which costs ") - expected).abs() < 0.1 * expected, "{said}");
+}
+
+#[test]
+fn the_policy_of_the_demo_is_that_of_the_readme() {
+    let read = |path| fs::read_to_string(root().join(path)).expect("it can be read");
+    let readme = read("README.md");
+    let policy = readme.split("```").find_map(|block| block.strip_prefix("yaml\n"));
+
+    assert_eq!(policy, Some(read("src/app/cli/demo/readme-policy.yaml").as_str()));
 }
 
 #[test]
@@ -107,7 +116,7 @@ fn the_request_log_has_the_power_offs_of_the_first_run_only() {
         .filter(|request| request["form"]["command"] == "shutdown")
         .count();
     assert!(said.contains(&format!("power-offs: {power_offs},")), "{power_offs}: {said}");
-    assert_eq!(said.matches("quorum check passed").count(), power_offs, "{said}");
+    assert_eq!(said.matches("quorum check for").count(), power_offs, "{said}");
 }
 
 #[test]
@@ -168,9 +177,9 @@ fn the_web_ui_of_the_demo_gets_a_past_week_with_savings() {
 
     demo.says("The past week and its savings are now complete");
     let status = json(&["status"]);
-    // One of two hosts is off most of the time.
+    // Both hosts are off most of the time.
     let off = status["savings"]["week"]["asleep_seconds"].as_u64().expect("seconds");
-    assert!((140..=168).contains(&(off / 3600)), "{status:#}");
+    assert!((240..=270).contains(&(off / 3600)), "{status:#}");
 
     let saved = status["savings"]["total"]["money"].as_f64().expect("money");
     let months = status["energy"]["months"].as_array().expect("months");

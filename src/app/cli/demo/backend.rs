@@ -1,5 +1,5 @@
 //! The demo's wrapper around the real backend. It skips the turns that would only repeat the last
-//! one, which are most of a day's, and reports the votes at each power-off.
+//! one, which are most of a day's.
 
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
@@ -14,9 +14,7 @@ use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets
 use spot_planner::status::Published;
 use spot_sim::SharedWorld;
 use spot_story::STRIDE;
-use tokio::sync::{mpsc, watch};
-
-use super::narrator::Annotation;
+use tokio::sync::watch;
 
 /// If the service waits this long after a turn, nothing is in progress.
 const IDLE_WAIT: Duration = Duration::from_secs(29);
@@ -32,7 +30,6 @@ pub struct DemoBackend<B> {
     inner: B,
     world: SharedWorld,
     publications: Publications,
-    annotations: mpsc::UnboundedSender<(Timestamp, Annotation)>,
     /// The number of changes in the cluster so far.
     changes: Cell<u64>,
     /// When something last happened, by the monotonic clock.
@@ -40,17 +37,11 @@ pub struct DemoBackend<B> {
 }
 
 impl<B: Backend> DemoBackend<B> {
-    pub fn new(
-        inner: B,
-        world: SharedWorld,
-        publications: Publications,
-        annotations: mpsc::UnboundedSender<(Timestamp, Annotation)>,
-    ) -> DemoBackend<B> {
+    pub fn new(inner: B, world: SharedWorld, publications: Publications) -> DemoBackend<B> {
         DemoBackend {
             inner,
             world,
             publications,
-            annotations,
             changes: Cell::default(),
             last_activity: Cell::default(),
         }
@@ -67,25 +58,6 @@ impl<B: Backend> DemoBackend<B> {
 
         let due = published.plan.revisit_at.map(|due| due.duration_since(began.civil));
         Some(due.map_or(STRIDE, |due| Duration::try_from(due).unwrap_or_default().min(STRIDE)))
-    }
-
-    /// Reports the votes that remain without `host`, unless it is in no cluster.
-    fn report_votes(&self, host: &HostName) {
-        let world = self.world.lock().expect("no code panics while it holds the world");
-        if world.is_standalone() {
-            return;
-        }
-        let Some(member) = world.host(host) else { return };
-        let Some(corosync) = world.view(host) else { return };
-
-        let votes = Annotation::QuorumChecked {
-            host: host.clone(),
-            remaining: corosync.total.saturating_sub(member.votes),
-            expected: corosync.expected,
-            needed: corosync.quorum,
-        };
-        // An error means that the output was closed, which ends the demo.
-        let _ = self.annotations.send((world.now(), votes));
     }
 
     fn has_settled(&self) -> bool {
@@ -138,10 +110,6 @@ impl<B: Backend> Backend for DemoBackend<B> {
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
-        // Only requests that have passed the safety check reach a backend.
-        if let Request::PowerOff { host } = request {
-            self.report_votes(host);
-        }
         self.inner.perform(request).await
     }
 }

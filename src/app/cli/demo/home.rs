@@ -13,24 +13,30 @@ use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestTraits, Policy};
 use spot_sim::{World, draw_faults};
 
-use super::script::Script;
+use super::script::{Routine, Script};
 use crate::check;
 use crate::cli::bundle::Bundle;
 use crate::cli::{DemoArgs, simulate};
 use crate::terminal::output;
 
-/// The defaults without `--policies` and `--world`: three hosts with one vote each.
+/// The home without `--policies` and `--world`.
+const README_POLICY: &str = include_str!("readme-policy.yaml");
+const README_WORLD: &str = include_str!("readme-world.yaml");
+/// The web UI's clock runs slowly, so there the day begins shortly before host2 wakes.
+const START_WITH_PAGE: &str = "2026-11-23T15:48:00Z";
+
+/// The defaults with only one of those options: three hosts with one vote each.
 const POLICIES: &str = include_str!("../../../../policies/default-votes/home.yaml");
 const WORLD: &str = include_str!("../../../../policies/worlds/default-votes.yaml");
-
-/// With these votes, the always-on host has the quorum alone.
-pub const RAISED_VOTES: u32 = 3;
 
 /// The maximum length of a demo that runs until Ctrl-C.
 const DAYS_AT_MOST: u16 = 30;
 
 /// Where the simulated cluster comes from.
 pub enum Origin {
+    /// The home of the README, with its policy.
+    Readme,
+    /// The cluster for `--policies`.
     BuiltIn,
     WorldFile,
     Bundle(Box<Bundle>),
@@ -50,13 +56,22 @@ impl Home {
     pub fn read(args: &DemoArgs) -> anyhow::Result<Home> {
         let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
         let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
+        let is_readme = args.policies.is_none() && args.world.is_none();
         let policy = match &bundle {
             Some(bundle) => bundle.policy()?,
+            None if is_readme => readme_policy()?,
             None => policy(args.policies.as_deref())?,
         };
         let (world_text, origin) = match (bundle, &args.world) {
             (Some(bundle), _) => (bundle.world(), Origin::Bundle(Box::new(bundle))),
             (None, Some(path)) => (simulate::read_text(path)?, Origin::WorldFile),
+            (None, None) if is_readme => {
+                let mut world = readme_world()?;
+                if args.page.is_some() {
+                    world["start"] = START_WITH_PAGE.into();
+                }
+                (world.to_string(), Origin::Readme)
+            }
             (None, None) => (built_in_world(&policy)?, Origin::BuiltIn),
         };
 
@@ -78,19 +93,26 @@ impl Home {
         days: u16,
     ) -> anyhow::Result<Home> {
         let mut world = World::read(&world_text).map_err(anyhow::Error::msg)?;
-        let mut script = Script::new(&policy, &world);
-        if let Some(bundle) = origin.bundle() {
+        let script = Script::new(&policy, &world);
+        let script = match &origin {
+            Origin::Readme => script.with_routine(Routine::OF_README),
+            Origin::BuiltIn | Origin::WorldFile => script,
             // With a bundle, no commands are added to those in its journal.
-            script = script.without_people(bundle.here());
-        }
+            Origin::Bundle(bundle) => script.without_people(bundle.here()),
+        };
 
-        world.add_script(script.cluster_events()?);
+        world.add_script(script.cluster_events(days)?);
         Ok(Home { policy, origin, world_text, world, script, days })
     }
 
     /// What the journal contains when the service starts.
     pub fn initial_entries(&self) -> Vec<Entry> {
         match &self.origin {
+            Origin::Readme => {
+                let mut entries = after_setup(&self.policy, &self.world);
+                entries.extend(tested_while_off(&self.policy, &self.world));
+                entries
+            }
             Origin::BuiltIn => after_setup(&self.policy, &self.world),
             Origin::WorldFile => Vec::new(),
             Origin::Bundle(bundle) => bundle.entries(&self.policy),
@@ -102,7 +124,7 @@ impl Origin {
     pub fn bundle(&self) -> Option<&Bundle> {
         match self {
             Origin::Bundle(bundle) => Some(bundle),
-            Origin::BuiltIn | Origin::WorldFile => None,
+            Origin::Readme | Origin::BuiltIn | Origin::WorldFile => None,
         }
     }
 }
@@ -124,11 +146,35 @@ fn after_setup(policy: &Policy, world: &World) -> Vec<Entry> {
     entries
 }
 
+/// The test wakes of the hosts that are off, without which the web UI would call them untested.
+fn tested_while_off(policy: &Policy, world: &World) -> Vec<Entry> {
+    world
+        .hosts()
+        .filter(|host| !host.phase.in_cluster())
+        .filter_map(|host| {
+            let print = policy.host(&host.name)?.wake_fingerprint();
+            Some(Entry::WakeProven { host: host.name.clone(), print })
+        })
+        .collect()
+}
+
 pub fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
     if let Some(path) = named {
         return check::load_policy(path);
     }
-    let file = PolicyFile { name: "home.yaml".into(), text: POLICIES.into() };
+    built_in_policy(POLICIES)
+}
+
+pub fn readme_policy() -> anyhow::Result<Policy> {
+    built_in_policy(README_POLICY)
+}
+
+pub fn readme_world() -> anyhow::Result<Value> {
+    Ok(serde_yaml::from_str(README_WORLD)?)
+}
+
+fn built_in_policy(yaml: &str) -> anyhow::Result<Policy> {
+    let file = PolicyFile { name: "home.yaml".into(), text: yaml.into() };
     text::read(&[file]).policy.context("the built-in policies are not valid")
 }
 

@@ -147,8 +147,6 @@ pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
 /// How the demo presents the remedy for hosts that are on only for the quorum.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum VoteRemedy {
-    /// A second run with more votes shows the saving.
-    SecondRun,
     /// Both remedies are named, because both suit the built-in cluster.
     VotesOrQDevice,
     /// `spot quorum --advise` is named, because what is safe depends on storages and HA.
@@ -196,7 +194,6 @@ pub fn cost_of_votes(
     let amount =
         kwh.map_or("these hours".to_owned(), |kwh| format!("another {}", value_of(kwh, counted)));
     Some(match remedy {
-        VoteRemedy::SecondRun => fact,
         VoteRemedy::VotesOrQDevice => {
             format!("{fact} More votes for the always-on host or a QDevice would save {amount}.")
         }

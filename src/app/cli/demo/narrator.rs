@@ -22,8 +22,8 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self};
 use tokio::sync::{Notify, mpsc};
 
+use super::home::Origin;
 use super::wording::Wording;
-use crate::cli::bundle::Bundle;
 use crate::terminal::output::{self, Console, Style, escaped};
 
 /// After this much real time without a journal entry, a line shows the simulated time. The delay
@@ -34,6 +34,9 @@ const OWNER: &str = "owner";
 /// In this time after its start, the service records which hosts it found on or off. The brief
 /// output skips those entries, because the introduction has said the same.
 const FIRST_OBSERVATION: Duration = Duration::from_secs(20);
+
+const README_HOME: &str =
+    "the README's policy. host1 is always on, and has three of the five votes";
 
 /// One event in the output of `--json`.
 #[derive(Serialize)]
@@ -66,8 +69,8 @@ pub enum Annotation {
     Typed(String),
     /// Why a command is not carried out.
     Refused(String),
-    /// The safety check has cleared a power-off. The votes are those that corosync reports.
-    QuorumChecked { host: HostName, remaining: u32, expected: u32, needed: u32 },
+    /// Something else that the user does.
+    Activity(String),
 }
 
 pub struct Narrator {
@@ -145,7 +148,7 @@ impl Narrator {
         &self,
         days: u16,
         policy: &Policy,
-        bundle: Option<&Bundle>,
+        origin: &Origin,
     ) -> anyhow::Result<()> {
         if self.printer.format == Format::Json {
             return Ok(());
@@ -154,6 +157,7 @@ impl Narrator {
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
         let rules: Vec<_> = policy.rules().iter().map(|rule| escaped(&rule.name)).collect();
         let policies = match rules.as_slice() {
+            _ if matches!(origin, Origin::Readme) => README_HOME.to_owned(),
             [] => "no policies".to_owned(),
             [rule] => format!("the policy {rule}"),
             rules => format!("the policies {}", list(rules)),
@@ -163,7 +167,7 @@ impl Narrator {
             "{days} of the real service on a simulated cluster, with {policies}. {}",
             self.first_state()
         );
-        let text = match bundle {
+        let text = match origin.bundle() {
             Some(bundle) => format!("{text} {}", bundle.describe()),
             None => text,
         };
@@ -221,7 +225,7 @@ impl Narrator {
                     output::remark(&format!("({missed} lines were skipped)"));
                 }
                 Err(RecvError::Closed) => {
-                    self.print_annotations_until(Timestamp::MAX)?;
+                    self.print_annotations_until(self.now())?;
                     self.print_cluster_events_until(None)?;
                     return self.printer.print_moves();
                 }
@@ -229,11 +233,14 @@ impl Narrator {
         }
     }
 
+    fn now(&self) -> Timestamp {
+        self.world.lock().expect("no code panics while it holds the world").now()
+    }
+
     /// Shows that the demo still runs: a quiet night has no lines, and takes a while on a slow
     /// machine.
     fn print_simulated_time(&self) {
-        let now = self.world.lock().expect("no code panics while it holds the world").now();
-        let now = self.printer.console.local(now).strftime("%A, %H:%M").to_string();
+        let now = self.printer.console.local(self.now()).strftime("%A, %H:%M").to_string();
         output::remark(&format!("(it is {now} in the simulated cluster)"));
     }
 
@@ -269,7 +276,8 @@ impl Narrator {
 
     fn print_annotations_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
         while let Ok(event) = self.annotations.try_recv() {
-            self.waiting.push_back(event);
+            let place = self.waiting.partition_point(|(at, _)| *at <= event.0);
+            self.waiting.insert(place, event);
         }
 
         while let Some((at, event)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
@@ -279,7 +287,7 @@ impl Narrator {
                     self.has_typed = false;
                     self.refusals += 1;
                 }
-                Annotation::QuorumChecked { .. } => {}
+                Annotation::Activity(_) => {}
             }
             self.printer.annotation(at, &event)?;
         }
@@ -321,6 +329,11 @@ impl EventPrinter {
             migrations: BTreeMap::new(),
             moves: None,
         }
+    }
+
+    /// A printer that prints no heading for the day of `at`.
+    pub fn within_day(self, at: Timestamp) -> EventPrinter {
+        EventPrinter { date: Some(self.console.local(at).date()), ..self }
     }
 
     fn is_brief(&self) -> bool {
@@ -392,7 +405,7 @@ impl EventPrinter {
         self.print(at, mark, &what, style)
     }
 
-    fn annotation(&mut self, at: Timestamp, event: &Annotation) -> anyhow::Result<()> {
+    pub fn annotation(&mut self, at: Timestamp, event: &Annotation) -> anyhow::Result<()> {
         if self.format == Format::Json {
             return Ok(());
         }
@@ -402,13 +415,7 @@ impl EventPrinter {
             Annotation::Refused(why) => {
                 self.print(at, ' ', &format!("refused: {why}"), Some(Style::Red))
             }
-            Annotation::QuorumChecked { host, remaining, expected, needed } => {
-                let line = format!(
-                    "quorum check passed: {remaining} of {expected} votes remain without {host} \
-                     ({needed} needed)"
-                );
-                self.print(at, ' ', &line, None)
-            }
+            Annotation::Activity(line) => self.print(at, '·', line, Some(Style::Dim)),
         }
     }
 

@@ -56,6 +56,7 @@ struct Totals {
 pub fn start(home: &Home) -> anyhow::Result<watch::Receiver<PastWeek>> {
     let (sender, week) = watch::channel(PastWeek::default());
     let origin = match home.origin {
+        Origin::Readme => Origin::Readme,
         Origin::BuiltIn => Origin::BuiltIn,
         Origin::WorldFile => Origin::WorldFile,
         Origin::Bundle(_) => return Ok(week),

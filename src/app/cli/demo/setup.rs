@@ -17,7 +17,6 @@ use spot_model::HostName;
 use spot_sim::file::CardSetting;
 use spot_sim::{Event, Phase, ScaledClock, Scripted, SharedWorld, World, serve};
 
-use super::home::RAISED_VOTES;
 use super::page::JournalFolder;
 use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
@@ -27,6 +26,8 @@ use crate::terminal::{Exit, output};
 /// Any port of this machine.
 const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 const WORLD: &str = include_str!("stock.yaml");
+/// With these votes, the always-on host has the quorum alone.
+const RAISED_VOTES: u32 = 3;
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
 /// The secret of the API token, which is valid only in this simulated cluster.

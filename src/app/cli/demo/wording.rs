@@ -43,12 +43,25 @@ impl Wording {
                 ..
             } => {
                 if !self.explained.insert(*guest) {
-                    return None;
+                    return Some(format!("guest {guest} is shut down"));
                 }
                 Some(format!(
                     "guest {guest} runs only on {host}, so it is shut down while {host} is off"
                 ))
             }
+            Entry::GuestRunning { why, .. } if why.is_empty() => None,
+            Entry::GuestRunning { guest, host: Some(host), .. } => {
+                Some(format!("guest {guest} starts on {host}"))
+            }
+            Entry::BackupJudged { result, .. }
+                if !result.has_succeeded() && result.problem.is_none() =>
+            {
+                None
+            }
+            Entry::QuorumChecked { host, quorum, .. } => {
+                Some(format!("quorum check for {host}: {quorum}"))
+            }
+            Entry::SleepPostponed { is_in_use: false, .. } => None,
             _ => Some(entry.to_string()),
         }
     }
