@@ -2,6 +2,8 @@
 //!
 //! `SPOT_BLESS=1 cargo test --test it reference` writes them again.
 
+mod problem_codes;
+
 use std::path::Path;
 
 fn is_up_to_date(name: &str, generated: &str) {
@@ -28,6 +30,11 @@ fn the_reference_of_the_commands_follows_from_the_grammar() {
 #[test]
 fn the_reference_of_spot_yaml_follows_from_its_keys() {
     is_up_to_date("docs/reference/config.md", &spot::config::reference::reference());
+}
+
+#[test]
+fn the_reference_of_the_problem_codes_follows_from_their_definitions() {
+    is_up_to_date("docs/reference/problem-codes.md", &problem_codes::page());
 }
 
 #[test]

@@ -1,0 +1,74 @@
+//! Writes the page that lists every problem code.
+
+use spot_messages::problems::Severity;
+use spot_messages::{BLOCKED, BlockCode, MACHINES, REFUSALS, exactly};
+
+const INTRODUCTION: &str = "# Problem codes
+
+This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
+[`accept`](policy.md) silences one. Each is shown with its main message, whose capitals stand for names and causes.
+A problem is reported once it has lasted for its delay. [Problems](problems.md) explains the conditions.
+";
+
+/// The codes whose message the service composes, or takes whole from their cause.
+const DESCRIBED: [(BlockCode, &str); 10] = [
+    (BlockCode::Evidence, "the votes that corosync counts cannot be read or trusted"),
+    (BlockCode::HostLost, "HOST has left the cluster without a shutdown"),
+    (BlockCode::NeverTogether, "the votes do not let all hosts that may sleep be off together"),
+    (BlockCode::NoQuorum, "the cluster has lost its quorum"),
+    (BlockCode::NotListening, "the web UI or a door cannot listen at its address"),
+    (BlockCode::Obstacle, "a guest cannot migrate"),
+    (BlockCode::PolicyRefused, "the policy has an error, so the last valid one stays in force"),
+    (BlockCode::PolicyUnreached, "the policy cannot be fetched, so the last one stays in force"),
+    (BlockCode::Rescue, "HOST is woken because the cluster is short of votes"),
+    (BlockCode::Trouble, "spot switches nothing, for example because it cannot write its journal"),
+];
+
+pub fn page() -> String {
+    let sections = [
+        (Severity::Urgent, "Urgent"),
+        (Severity::Warning, "Warnings"),
+        (Severity::Remark, "Remarks"),
+    ];
+
+    let mut page = INTRODUCTION.to_owned();
+    for (severity, heading) in sections {
+        let mut rows: Vec<_> =
+            BlockCode::KNOWN.iter().filter_map(|code| row(code, severity)).collect();
+        rows.sort();
+        page += &format!(
+            "\n## {heading}\n\n| code | message | delay |\n|---|---|---|\n{}",
+            rows.concat()
+        );
+    }
+    page + "\nA refusal of the [safety check](../safety.md) also becomes a remark after a day, with its own code.\n"
+}
+
+fn row(code: &BlockCode, severity: Severity) -> Option<String> {
+    let alert = code.definition().alert.filter(|alert| alert.severity == severity)?;
+    let delay = if alert.after.is_zero() { "none".to_owned() } else { exactly(alert.after) };
+
+    Some(format!("| `{}` | {} | {delay} |\n", code.as_str(), message(code)))
+}
+
+fn message(code: &BlockCode) -> String {
+    if let Some((_, description)) = DESCRIBED.iter().find(|(described, _)| described == code) {
+        return (*description).to_owned();
+    }
+
+    let (_, sentence, _) = [BLOCKED, MACHINES, REFUSALS]
+        .into_iter()
+        .flatten()
+        .filter(|(name, ..)| name.split('/').next() == Some(code.as_str()))
+        .min_by_key(|(name, ..)| name.contains('/'))
+        .unwrap_or_else(|| panic!("{} needs a line in DESCRIBED", code.as_str()));
+
+    // An optional cause is appended without a blank. Every second part is the name of a field.
+    sentence
+        .trim_end_matches("{cause}")
+        .trim_end_matches([':', ' '])
+        .split(['{', '}'])
+        .enumerate()
+        .map(|(index, part)| if index % 2 == 1 { part.to_uppercase() } else { part.to_owned() })
+        .collect()
+}
