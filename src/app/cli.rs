@@ -183,7 +183,7 @@ pub struct UpArgs {
     #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     pub guest: Option<GuestRef>,
     /// Have the host ready at this later time instead of now: 18:00, "tomorrow 8:00", "Sat 09:00",
-    /// "2026-11-24 07:30", or an RFC 3339 time
+    /// "YYYY-MM-DD 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
     #[command(flatten)]
@@ -257,7 +257,7 @@ pub struct LeaseArgs {
     #[arg(long = "for", value_name = "DURATION", conflicts_with = "until")]
     #[arg(value_parser = parse::duration, allow_hyphen_values = true)]
     pub length: Option<Duration>,
-    /// The end: 18:00, midnight, "tomorrow 8:00", "Sat 09:00", "2026-11-24 07:30", or an RFC 3339 time
+    /// The end: 18:00, midnight, "tomorrow 8:00", "Sat 09:00", "YYYY-MM-DD 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub until: Option<String>,
 }
