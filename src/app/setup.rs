@@ -76,7 +76,7 @@ pub struct SetupArgs {
     /// Also test hosts whose network card has Wake-on-LAN disabled
     #[arg(long)]
     pub test_disarmed: bool,
-    /// Also test hosts that are on for a lease or a guest started by hand; that ends those leases
+    /// Also test hosts that are on for a request or a guest started by hand; that ends those requests
     #[arg(long)]
     pub test_in_use: bool,
     /// Activate spot, so that it switches hosts by itself: `mode: act`

@@ -69,7 +69,7 @@ section! {
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
         "reserve" reserve: MemoryReserve = RESERVE, MemoryReserve::Percent(10);
         /// spot wakes the host at most this many times a day to make room for guests or to keep the
-        /// quorum. Wakes for windows, leases and backups do not count towards this limit.
+        /// quorum. Wakes for windows, requests and backups do not count towards this limit.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
         /// Activities that delay the host's power-off; set one to `false` to have spot ignore it.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
@@ -500,7 +500,7 @@ const LEASE: Notation<Duration> = Notation {
         let lease = reader.positive_duration(at)?;
         if lease > LONGEST_LEASE {
             let help = "a host that should always run is of tier low";
-            reader.error(&at.place(), "a lease lasts 366 days at most", help);
+            reader.error(&at.place(), "a request lasts 366 days at most", help);
         }
         Some(lease)
     },

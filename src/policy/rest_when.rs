@@ -21,7 +21,7 @@ section! {
         "is" is: Option<Condition> = CONDITION, None, needs "write `is: \"mains = battery\"`";
         /// The condition must have been true for this long; a shorter outage changes nothing.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;
-        /// While the condition is true, even a lease from `spot up` does not keep a host on, and a
+        /// While the condition is true, even a request from `spot up` does not keep a host on, and a
         /// new `spot up` is refused.
         "over_leases" over_leases: bool = FLAG, false;
         /// Use this instead of `hosts` to shut these guests down while the condition is true, and

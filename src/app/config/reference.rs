@@ -10,7 +10,7 @@ const HEAD: &str = "# spot.yaml
 
 `spot check spot.yaml` checks the file without reading its secrets, and `spot schema config`
 prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) applies a change without
-ending leases or connections at doors; an invalid file changes nothing. A restart is needed for a new
+ending requests or connections at doors; an invalid file changes nothing. A restart is needed for a new
 or changed systemd credential or environment variable, and for a change of RESTART_KEYS.
 `/usr/share/doc/spot/examples/spot.yaml` is a commented example.
 

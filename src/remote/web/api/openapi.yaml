@@ -343,7 +343,7 @@ paths:
       summary: Keep the host of a notification on for another hour, or wake it. Each link works once.
       security: []
       responses:
-        "200": { description: The host has its lease., content: *html }
+        "200": { description: The host stays on., content: *html }
         "409": { description: "It was refused, and the link stays valid.", content: *html }
         "410": *spent
         "421": *foreign
@@ -591,7 +591,7 @@ components:
         commands: { $ref: "#/components/schemas/Status/properties/commands" }
         sentence: { description: "`refused` and `confirm`: the cause.", type: string }
         remedy: { description: "`refused`: what helps.", type: string }
-        others: { description: "`shown`: the sentences about leases of others.", type: array, items: { type: string } }
+        others: { description: "`shown`: the sentences about other people's requests.", type: array, items: { type: string } }
         plan: { description: "`shown`: the plan after the command.", $ref: "#/components/schemas/Plan" }
         effects:
           description: "`shown`: what becomes of the guests of each host that is emptied."
