@@ -1,7 +1,7 @@
 //! The manual is checked like code: its links lead somewhere, and its example policies are valid.
 
 mod git;
-mod readme;
+pub mod readme;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -106,6 +106,18 @@ fn the_example_policies_are_valid() {
             assert_eq!(policy_of(page, &text).err(), None, "{block}");
         }
     }
+}
+
+#[test]
+fn the_minimal_configuration_is_valid() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let authority = rcgen::generate_simple_self_signed(["pve".to_owned()]).expect("a certificate");
+    fs::write(directory.path().join("pve-root-ca.pem"), authority.cert.pem()).expect("written");
+    let file = directory.path().join("spot.yaml");
+    let blocks = blocks_of("docs/getting-started.md", "A minimal spot.yaml", "yaml");
+    fs::write(&file, &blocks[0]).expect("written");
+
+    assert_eq!(spot::config::Config::check(&file), Ok(Vec::new()));
 }
 
 #[test]

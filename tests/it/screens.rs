@@ -5,6 +5,7 @@
 
 mod everyday;
 mod history;
+mod manual;
 mod scene;
 mod time_off;
 mod web;

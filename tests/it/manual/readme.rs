@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::assert_story_passes;
 
 /// A day under the README's policy, after both hosts have passed their test wake.
-fn story_expecting(expectation: Value) -> Value {
+pub fn story() -> Value {
     let readme = include_str!("../../../README.md");
     let policy = readme.split("```").find_map(|block| block.strip_prefix("yaml\n"));
 
@@ -14,7 +14,11 @@ fn story_expecting(expectation: Value) -> Value {
     for host in ["host2", "host3"] {
         story["policy"]["hosts"][host]["wake"] = json!({ "proven": true });
     }
+    story
+}
 
+fn story_expecting(expectation: Value) -> Value {
+    let mut story = story();
     story["expect"].as_array_mut().expect("a list").push(expectation);
     story
 }

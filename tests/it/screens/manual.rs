@@ -1,0 +1,46 @@
+//! The transcripts in the README and the manual are what the program prints in the README's home.
+
+use std::fs;
+
+use serde_json::{Value, json};
+use spot_testkit::root;
+
+use super::scene::Scene;
+use crate::manual::readme;
+
+const PAGES: [&str; 3] = ["README.md", "docs/getting-started.md", "docs/everyday.md"];
+
+#[test]
+fn the_transcripts_of_the_manual_are_those_of_the_program() {
+    let mut story: Value = readme::story();
+    story["guests"][0]["replicated_to"] = json!(["host1"]);
+    story["guests"][2]["name"] = json!("gaming");
+    // PVE shows the names of guests only while their host is on.
+    story["events"] = json!([{ "at": "Mon 16:05", "up": "host3", "for": "30m" }]);
+    story.as_object_mut().expect("a mapping").remove("expect");
+    let mut scene = Scene::start(&serde_yaml::to_string(&story).expect("YAML"));
+
+    scene.at("Mon 19:00", "host2 is on for the evening");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("up host3 --until 23:00");
+
+    scene.at("Mon 21:00", "anna has finished early");
+    scene.spot("down host3");
+    scene.matches("manual");
+
+    let screens = fs::read_to_string(root().join("tests/screens/manual.txt")).expect("a snapshot");
+    for page in PAGES {
+        let text = fs::read_to_string(root().join(page)).expect("a page");
+        let transcripts: Vec<_> =
+            text.split("```").filter_map(|block| block.strip_prefix("console\n")).collect();
+
+        assert!(!transcripts.is_empty(), "{page} has no transcript");
+        for transcript in transcripts {
+            assert!(
+                screens.contains(transcript),
+                "{page} differs from tests/screens/manual.txt:\n{transcript}"
+            );
+        }
+    }
+}
