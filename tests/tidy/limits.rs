@@ -19,6 +19,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a `busy_while` check, or", "service/problems/symptoms", "POSSIBLE_USE_LASTS"),
     ("a test wake", "planner/reasons/ways", "TEST_WAKE_TIMEOUT"),
     ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),
+    ("a guest on a lost host", "planner/plan/constraints/out_of_reach", "NETWORK_BREAK_AT_MOST"),
     ("a guest that another", "planner/plan/constraints/needs", "READY_TIMEOUT"),
     ("`needs` or `serves`", "policy/needs", "MOST_ITEMS"),
     ("a starting host", "planner/reasons/readiness", "SETTLES_WITHIN"),

@@ -12,6 +12,7 @@ use spot_model::{HostName, Vmid};
 use super::inhibit::answers::has_pending_hook;
 use super::inhibit::served::{judge_other_mounts, storage_user};
 use super::inhibit::tasks::hosts_with_restore;
+use super::out_of_reach::may_run_out_of_reach;
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
@@ -101,7 +102,7 @@ pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         || guest.record.runs().is_some()
         || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
         || ctx.seen.start_of(guest.vmid, last_event).is_some_and(|task| task.running());
-    may_run && ctx.seen.is_member(&guest.host)
+    (may_run && ctx.seen.is_member(&guest.host)) || may_run_out_of_reach(ctx, guest)
 }
 
 /// Whether `spot` has asked this guest to stop, and waits for that.

@@ -12,6 +12,7 @@ use super::answers::{
 };
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
+use crate::plan::constraints::out_of_reach::may_run_out_of_reach;
 use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
@@ -75,7 +76,15 @@ pub fn storage_user<'a>(
     uses: impl Fn(&GuestFacts) -> bool,
 ) -> PlanResult<Option<Guest<'a>>> {
     let mut unknown = Vec::new();
-    for guest in guests.filter(|guest| guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
+    for guest in guests {
+        // Its host cannot be asked, so the last known configuration counts.
+        if may_run_out_of_reach(ctx, guest) && ctx.seen.guest_facts(guest.vmid).is_some_and(&uses) {
+            return Ok(Some(guest));
+        }
+        if !guest.status.may_run() || !ctx.seen.is_member(&guest.host) {
+            continue;
+        }
+
         let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
         let age = stamped.map(|read| ctx.seen.turn_began.since(read.asked));
         match stamped.map(|read| &read.answer) {

@@ -1,0 +1,21 @@
+//! Does a guest whose host is out of reach still need what it was using?
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use crate::plan::context::PlanContext;
+use crate::reasons::{Guest, outage};
+
+/// A host that is lost for longer has probably failed, and must not keep another on for ever.
+const NETWORK_BREAK_AT_MOST: Duration = Duration::from_mins(30);
+
+/// Whether `guest` may have gone on running through a break in the network. A battery does not last
+/// long enough to find that out.
+pub(super) fn may_run_out_of_reach(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_recent = |lost: Timestamp| ctx.set_timer(lost + NETWORK_BREAK_AT_MOST).is_running();
+
+    ctx.ledger.may_still_run(guest.vmid)
+        && guest.record.last_event_at().is_some_and(is_recent)
+        && outage::affecting(ctx, &guest.host, None).is_none()
+}
