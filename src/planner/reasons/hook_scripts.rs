@@ -9,7 +9,7 @@ use spot_model::{
 };
 
 use super::facts::{Facts, Guest};
-use crate::ledger::GuestRecord;
+use crate::ledger::{GuestRecord, NOTICE_BEFORE_SLEEP};
 
 /// A hook script starts other guests within this time after its own guest has stopped.
 const SCRIPT_RUNS_FOR: Duration = Duration::from_secs(15);
@@ -69,7 +69,13 @@ pub fn may_run_until(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 /// Whether a script started `guest`, and the power-off of its host has begun. A wait for that guest
 /// would bring the stopped guests back, whose scripts would then stop it.
 pub fn runs_during_power_off(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    guest.record.script_run.is_some() && facts.ledger.stopped_for_power_off(&guest.host).is_some()
+    // A VM that was hibernated after a backup hours ago looks like one that left for a sleep.
+    let belongs_to_this_sleep = |stopped: Timestamp| {
+        facts.ledger.is_leaving(&guest.host) || facts.now < stopped + NOTICE_BEFORE_SLEEP
+    };
+
+    guest.record.script_run.is_some()
+        && facts.ledger.stopped_for_power_off(&guest.host).is_some_and(belongs_to_this_sleep)
 }
 
 fn has_script(seen: &Observation, guest: Vmid) -> bool {
