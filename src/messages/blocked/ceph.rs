@@ -50,7 +50,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "ceph_unread",
-        "spot cannot watch Ceph while {host} is off: {why}",
+        "spot cannot see whether Ceph needs {host}: {why}",
         "remove that cause, and check `ceph -s` yourself until then",
     ),
 ];

@@ -11,7 +11,7 @@ use spot_policy::Inhibitor;
 use super::facts::Facts;
 use super::order::Wish;
 use super::outage;
-use super::pause::pause_against;
+use super::pause::manual_shutdown;
 use super::reason::{Reason, ReasonSource};
 use super::wake_blocks::is_frozen_or_drained_against;
 use crate::ledger::Presence;
@@ -76,7 +76,7 @@ pub(crate) fn may_rescue(facts: &Facts<'_>, host: &HostName) -> Result<(), LeftO
         || facts.seen.in_maintenance.contains(host)
     {
         Err(LeftOff::SetAside)
-    } else if pause_against(facts, host, Wish::QUORUM).is_some() {
+    } else if manual_shutdown(facts, host).is_some() {
         Err(LeftOff::ShutDownManually)
     } else {
         Ok(())

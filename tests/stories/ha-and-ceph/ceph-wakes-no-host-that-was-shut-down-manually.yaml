@@ -1,4 +1,4 @@
-# The owner has shut host3 down, and may be working on it. When Ceph stalls, spot only warns.
+# The owner has shut host3 down, and may be working on it. When Ceph stalls a day later, spot only warns.
 home: reference
 hosts:
   - { name: host1, ceph: [mon, mgr, "0", "1"] }
@@ -16,8 +16,8 @@ policy:
 begins: Mon 21:00
 events:
   - { at: "Mon 21:15", press: host3 }
-  - { at: "Mon 23:00", osd_fails: host2 }
-ends: Mon 23:40
+  - { at: "Tue 23:00", osd_fails: host2 }
+ends: Tue 23:40
 expect:
-  - { from: "Mon 21:25", until: "Mon 23:40", off: [host3] }
+  - { from: "Mon 21:25", until: "Tue 23:40", off: [host3] }
   - { warned: [ceph_trouble], of: [host3] }

@@ -21,7 +21,12 @@ pub fn is_next(
     settings: &HostSettings,
     going: &BTreeSet<HostName>,
 ) -> PlanResult {
-    let Some(other) = going.iter().find(|other| runs_ceph(ctx, other)) else { return Ok(()) };
+    // Hosts whose guests need each other can only be drained together.
+    let together = &ctx.needs.sleeping_together;
+    let is_partner = |other: &HostName| together.contains(host) && together.contains(other);
+    let Some(other) = going.iter().find(|other| runs_ceph(ctx, other) && !is_partner(other)) else {
+        return Ok(());
+    };
     if !runs_ceph(ctx, host)
         || settings.uninhibited.contains(&Inhibitor::Ceph)
         || outage::affecting(ctx, host, None).is_some()

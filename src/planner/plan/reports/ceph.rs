@@ -32,13 +32,12 @@ pub fn watch(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     }
 
     let hosts: BTreeSet<_> = sleeping_hosts(ctx).chain(ctx.ledger.ceph.rescues.keys()).collect();
-    let mut findings: Vec<_> = hosts.into_iter().filter_map(|host| warning(ctx, host)).collect();
+    let mut findings: Vec<_> = hosts.iter().filter_map(|host| warning(ctx, host)).collect();
     // A cluster that does not respond at all has a warning of its own.
     if let Some(gap) = ctx.seen.gap(&Question::CephStatus)
         && ctx.seen.is_complete()
     {
-        findings
-            .extend(sleeping_hosts(ctx).map(|host| blocked!("ceph_unread", host, why = gap.why)));
+        findings.extend(hosts.into_iter().map(|host| blocked!("ceph_unread", host, why = gap.why)));
     }
     findings
 }
