@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::entry::Entry;
+use super::entry::{Entry, LeaveCause};
 
 /// Evictions that are further apart belong to different sleeps.
 const SAME_SLEEP_WITHIN: Duration = Duration::from_hours(12);
@@ -64,6 +64,8 @@ impl Evictions {
                     last.times_undone += 1;
                 }
             }
+            // A break in the network is no sleep.
+            Entry::HostLeft { leaving: LeaveCause::Vanished, .. } => {}
             // The count limits the retries of one drain. It ends with the sleep or a new command.
             Entry::HostLeft { host, .. }
             | Entry::DrainRequested { host, .. }

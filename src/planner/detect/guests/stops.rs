@@ -71,7 +71,7 @@ impl ChangeDetector<'_> {
     /// guest that is found stopped then may have died of the same failure.
     fn may_have_stopped_out_of_reach(&self, host: &HostName, start: &LastGuestEvent) -> bool {
         let record = self.ledger.host(host);
-        record.since > Some(start.at)
+        record.since.is_some_and(|back| back > start.at && self.at < back + REPORT_KEPT_FOR)
             && record.ready.is_none_or(|ready| self.at < ready + FIRST_REPORT_WITHIN)
     }
 
