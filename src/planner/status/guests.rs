@@ -242,7 +242,7 @@ pub(super) fn guests(
         let is_stale = runs && (seen.is_absent(&guest.host) || awaits_host);
         let status = if phase.is_stopped() {
             &RunState::Stopped
-        } else if is_stale {
+        } else if is_stale || phase == GuestPhase::Unconfirmed {
             &RunState::Unknown
         } else {
             &guest.status

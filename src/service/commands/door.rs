@@ -6,7 +6,7 @@
 
 use jiff::Timestamp;
 use spot_messages::about;
-use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
+use spot_model::{Door, DoorTarget, HostName, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use spot_planner::plan::constraints::unstartable::why_unstartable;
 use spot_planner::reasons::identity::guest_named;
@@ -226,7 +226,7 @@ impl CommandContext<'_> {
 
     fn runs_on(&self, guest: Vmid) -> Option<&HostName> {
         let seen = self.seen.guests.get(&guest)?;
-        let runs = seen.status == RunState::Running && self.seen.is_member(&seen.host);
+        let runs = self.phase_of(guest, seen).is_running();
         runs.then_some(&seen.host)
     }
 }

@@ -285,7 +285,7 @@ impl CommandContext<'_> {
         Ok(())
     }
 
-    fn phase_of(&self, vmid: Vmid, guest: &ObservedGuest) -> GuestPhase {
+    pub(super) fn phase_of(&self, vmid: Vmid, guest: &ObservedGuest) -> GuestPhase {
         GuestPhase::of(vmid, guest, self.ledger.guest(vmid), self.seen)
     }
 

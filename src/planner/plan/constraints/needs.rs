@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, list, phrase, text};
-use spot_model::{HostName, Question, RunState, TaskKind};
+use spot_model::{HostName, Question, TaskKind};
 use spot_policy::Condition;
 
 use super::needed::{is_being_stopped, serves_disks};
@@ -254,7 +254,7 @@ fn keeps_running(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> b
         || ctx.stopping.contains(&vmid)
         || is_being_stopped(ctx, vmid);
 
-    needed.status == RunState::Running && state.serves() && !stops
+    needed.phase.is_running() && state.serves() && !stops
 }
 
 /// The time by which the stopped guest `needed` is expected to run, if it is being started. A
