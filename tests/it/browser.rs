@@ -929,15 +929,15 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         browser.goto(url).await;
         browser.script("window.sameAsBefore = true").await;
 
-        // host3 comes up on request, a guest migrates to it, and the page shows the progress.
-        let host3 = host("host3");
+        // host2 comes up for the evening, a guest migrates to it, and the page shows the progress.
+        let host2 = host("host2");
         browser
-            .until(&format!("document.querySelector(\"{host3}\").dataset.state === 'waking'"))
+            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'waking'"))
             .await;
         browser.until("document.querySelector('progress.guest')").await;
         browser.until("/\\w+: .* of .* GB, \\d+ MB.s/.test(document.body.innerText)").await;
         browser
-            .until(&format!("document.querySelector(\"{host3}\").dataset.state === 'awake'"))
+            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'awake'"))
             .await;
         assert_eq!(
             browser.script("return window.sameAsBefore").await,
