@@ -65,6 +65,8 @@ use serde_json::{Map, Value};
 use spot_model::{Door, Here};
 use spot_planner::ledger::Entry;
 use spot_policy::Policy;
+pub use times::StoryCalendar;
+pub use truth::{GroundTruth, GuestTruth, TruthRow};
 pub use warnings::{unexpected_warnings, vacuous_expectations};
 
 /// A home read from a bundle.

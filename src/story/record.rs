@@ -45,11 +45,11 @@ pub struct Recording {
     /// In order of time.
     pub lines: Vec<LogLine>,
     pub tally: Tally,
-    pub(super) truth: GroundTruth,
+    pub truth: GroundTruth,
     /// The guests that were backed up, each with the end of its job.
-    pub(super) backups: BTreeSet<(Timestamp, Vmid)>,
+    pub backups: BTreeSet<(Timestamp, Vmid)>,
     /// Requests to the cluster, and when they were sent.
-    pub(super) requests: Vec<(Duration, Request)>,
+    pub requests: Vec<(Duration, Request)>,
     /// The hooks that began, and when.
     pub(super) hooks: Vec<(Duration, String)>,
     /// The hosts and guests that the status showed as blocked or wrong, from each time on.
@@ -57,7 +57,7 @@ pub struct Recording {
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
     pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
     /// The alerts in those notices.
-    pub(super) warnings: Vec<(Duration, Alert)>,
+    pub warnings: Vec<(Duration, Alert)>,
     /// The warnings that were declared over.
     pub(super) ended: Vec<(Duration, AlertKey)>,
 }

@@ -1,0 +1,137 @@
+//! What is wrong in an undisturbed run, and what a disturbance must not change.
+
+use std::time::Duration;
+
+use spot_model::Vmid;
+use spot_service::alerts::{Alert, AlertTopic};
+
+use crate::disturbance::Disturbance;
+use crate::home::{Home, checkpoints};
+use crate::life::{Period, Use, overlap};
+use crate::run::Run;
+
+/// A disturbance shifts the polls, so a guest may be stopped this much earlier.
+const EARLIER_AT_MOST: Duration = Duration::from_mins(1);
+const FAILED_BACKUP_CODES: [&str; 2] = ["backup_failed", "backup_lost"];
+
+/// The findings of a run in which nothing goes wrong. Only the first start may warn, of the host
+/// that it finds on.
+pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
+    let warnings = run
+        .recording
+        .warnings
+        .iter()
+        .filter(|(at, alert)| {
+            alert.key.topic != AlertTopic::FoundOn || *at > Duration::from_hours(1)
+        })
+        .map(|(at, alert)| warning(*at, alert, run));
+
+    let mut findings = run.failures.clone();
+    findings.extend(warnings);
+    findings.extend(home.uses.iter().filter_map(|used| interruption(used, run)));
+    findings.extend((1..=run.nights).filter_map(|day| lost_backup(day, run)));
+    findings
+}
+
+fn warning(at: Duration, alert: &Alert, run: &Run) -> String {
+    format!("warning {}, {}: {}", alert.key.topic.code(), run.times.shown(at), alert.sentence)
+}
+
+fn interruption(Use { guest, period, .. }: &Use, run: &Run) -> Option<String> {
+    let uptime = run.uptimes(*guest).into_iter().find(|uptime| uptime.contains(&period.start));
+    let down_at = uptime.map_or(period.start, |uptime| uptime.end);
+    (down_at < period.end)
+        .then(|| format!("interrupted use, {}: guest {guest} is off", run.times.shown(down_at)))
+}
+
+fn lost_backup(day: u64, run: &Run) -> Option<String> {
+    let lost = run.lost_backups(day);
+    let due = run.times.shown(run.backup_period(day).start);
+    (!lost.is_empty()).then(|| format!("lost backup, {due}: {lost:?}"))
+}
+
+/// The same day with and without a disturbance. What is wrong in both is not reported here.
+pub struct Comparison<'a> {
+    pub home: &'a Home,
+    pub disturbance: &'a Disturbance,
+    pub with: &'a Run,
+    pub without: &'a Run,
+}
+
+impl Comparison<'_> {
+    /// All findings but [`Comparison::early_stops`].
+    pub fn findings(&self) -> Vec<String> {
+        let Comparison { home, with, without, .. } = self;
+        let mut findings = with.failures.clone();
+        findings.retain(|failure| !without.failures.contains(failure));
+
+        let served = home.uses.iter().filter(|used| interruption(used, without).is_none());
+        findings.extend(served.filter_map(|used| interruption(used, with)));
+        findings.extend(with.guests().filter_map(|guest| self.additional_stops(guest)));
+        findings.extend(checkpoints(with.nights).into_iter().filter_map(|at| self.other_state(at)));
+        findings.extend(self.additional_warnings());
+        findings.extend(self.lost_backup());
+        findings
+    }
+
+    fn additional_stops(&self, guest: Vmid) -> Option<String> {
+        let [count, usual] = [self.with, self.without].map(|run| run.stops(guest).count());
+        (count > usual).then(|| format!("more stops: guest {guest} has {count}, not {usual}"))
+    }
+
+    pub fn early_stops(&self) -> Vec<String> {
+        let early_stop = |guest: Vmid, uptime: Period| {
+            let too_early = uptime.start..uptime.end.saturating_sub(EARLIER_AT_MOST);
+            let stop = self.with.stops(guest).find(|stop| too_early.contains(stop))?;
+            let [stop, usual] = [stop, uptime.end].map(|at| self.with.times.shown(at));
+            Some(format!("early stop, {stop}: guest {guest} would run until {usual}"))
+        };
+
+        let mut findings = Vec::new();
+        for guest in self.with.guests() {
+            let uptimes = self.without.uptimes(guest);
+            findings.extend(uptimes.into_iter().filter_map(|uptime| early_stop(guest, uptime)));
+        }
+        findings
+    }
+
+    fn other_state(&self, at: Duration) -> Option<String> {
+        let [state, usual] = [self.with, self.without]
+            .map(|run| run.state_at(at))
+            .map(|row| (&row.hosts, &row.guests));
+        let when = self.with.times.shown(at);
+        (state != usual).then(|| format!("other state, {when}: {state:?} instead of {usual:?}"))
+    }
+
+    fn additional_warnings(&self) -> Vec<String> {
+        let mut usual = self.without.recording.warnings.clone();
+
+        let mut findings = Vec::new();
+        for (at, alert) in &self.with.recording.warnings {
+            if let Some(index) = usual.iter().position(|(_, usual)| usual.key == alert.key) {
+                usual.remove(index);
+            } else if !self.disturbance.kind.explains(alert.key.topic.code())
+                && !self.reports_hit_backup(alert)
+            {
+                findings.push(warning(*at, alert, self.with));
+            }
+        }
+        findings
+    }
+
+    /// Whether `alert` reports that the backup failed, and the disturbance hit it.
+    fn reports_hit_backup(&self, alert: &Alert) -> bool {
+        FAILED_BACKUP_CODES.contains(&alert.key.topic.code())
+            && overlap(&self.disturbance.period, &self.without.backup_period(1))
+            && !self.with.lost_backups(1).is_empty()
+    }
+
+    fn lost_backup(&self) -> Option<String> {
+        let warnings = &self.with.recording.warnings;
+        let is_reported = warnings.iter().any(|(_, alert)| self.reports_hit_backup(alert));
+        if is_reported || self.with.lost_backups(1) == self.without.lost_backups(1) {
+            return None;
+        }
+        lost_backup(1, self.with)
+    }
+}
