@@ -45,8 +45,8 @@ section! {
         /// It stays on at least this long, because shorter runs are not worth a boot.
         "min_on" min_on: Duration = LENGTH, Duration::from_mins(15);
         /// It is powered off only if it can stay off this long, and never in the last half hour
-        /// before a window. `min_off` delays neither your commands nor a wake that the quorum
-        /// needs.
+        /// before a window. `min_off` does not delay your commands, or a wake for a backup or for
+        /// the quorum.
         "min_off" min_off: Duration = LENGTH, Duration::from_mins(10);
         /// How early it is woken before a window: `auto` (based on its measured boot times) or a
         /// duration.

@@ -185,6 +185,11 @@ impl Reason {
             && self.guests != GuestScope::All
     }
 
+    /// Whether it is for a job of PVE, which changes nothing for the guests and their users.
+    pub fn is_for_backups_or_upkeep(&self) -> bool {
+        self.for_backups() || self.source == ReasonSource::Upkeep
+    }
+
     /// Whether it exists only because a guest was started for its maintenance.
     pub fn is_from_maintenance(&self, ledger: &Ledger) -> bool {
         let GuestScope::Only(guest) = self.guests else { return false };

@@ -12,6 +12,8 @@ use spot_model::{HostName, ObservedGuest, TaskKind, Vmid};
 
 use crate::detect::ChangeDetector;
 use crate::ledger::{Entry, GuestState, StopCause};
+use crate::reasons::activity::WATCHES_FOR;
+use crate::reasons::schedule::end_of_min_on;
 use crate::reasons::{Facts, GuestScope, Reason, ReasonSource, desires};
 
 /// A guest that runs for longer was probably used, so its stop is final.
@@ -81,15 +83,10 @@ impl ChangeDetector<'_> {
         });
 
         if reasons.is_empty() {
-            return self.seen.tasks.iter().any(|task| {
-                task.host == *host
-                    && task.kind == TaskKind::Backup
-                    && (task.started..=task.ended_at.unwrap_or(self.at)).contains(&started)
-            });
+            return is_in_wake_for_backup(&facts, host, started);
         }
         reasons.iter().all(|reason| {
-            reason.for_backups()
-                || reason.source == ReasonSource::Upkeep
+            reason.is_for_backups_or_upkeep()
                 || (reason.is_from_maintenance(&self.ledger)
                     && !self.has_become_use(reason, started))
         })
@@ -100,4 +97,23 @@ impl ChangeDetector<'_> {
         let GuestScope::Only(guest) = reason.guests else { return false };
         self.ledger.guest(guest).runs().is_some_and(|run| at > run.at + LONGEST_MAINTENANCE)
     }
+}
+
+/// Whether a backup explains that `host` was on `at` that time. After the backup, the host stays on
+/// for the rest of its `min_on`, and until its guests were seen to be idle.
+fn is_in_wake_for_backup(facts: &Facts<'_>, host: &HostName, at: Timestamp) -> bool {
+    let booted = facts.ledger.host(host).booted;
+    let is_in_min_on = facts
+        .policy
+        .host(host)
+        .and_then(|settings| end_of_min_on(facts, host, settings, false))
+        .is_some_and(|end| at <= end);
+
+    facts
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.host == *host && task.kind == TaskKind::Backup)
+        .filter(|task| booted <= Some(task.started) && task.started <= at)
+        .any(|task| is_in_min_on || task.ended_at.is_none_or(|end| at <= end + WATCHES_FOR))
 }

@@ -21,6 +21,7 @@ use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::{HostState, is_outside};
+use crate::reasons::backup_needs::time_after_a_sleep;
 use crate::reasons::ways::{TEST_WAKE_TIMEOUT, usable};
 use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
@@ -364,14 +365,27 @@ fn may_wake(
 }
 
 /// When `host` will have been off for its `min_off`. That is unknown if it was already off when
-/// `spot` first observed it.
+/// `spot` first observed it. That time ends early for a backup, because PVE drops a job for which its
+/// host comes late.
 pub(super) fn end_of_min_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &HostSettings,
 ) -> Option<Timestamp> {
     let off = ctx.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?;
-    Some(off.at + settings.min_off)
+    let end = off.at + settings.min_off;
+    if end <= ctx.now {
+        return Some(end);
+    }
+
+    ctx.next_windows(host)
+        .iter()
+        .filter(|window| window.for_backups)
+        .map(|window| {
+            window.opening.opens - ctx.lead(host) - time_after_a_sleep(ctx, host, window.policy)
+        })
+        .chain([end])
+        .min()
 }
 
 /// The pause after a `failed` wake. `unsent` says why that wake sent nothing, if so.

@@ -5,7 +5,8 @@
 //! which follows a change of the voter or of the hosts in the pool. `spot down`, `spot drain` and
 //! `rest_when` wait for none, and nothing waits for a guest that migrates live.
 //!
-//! The moment at which the sleep was due is journaled, because every limit counts from it.
+//! The moment at which the sleep was due is journaled, because every limit counts from it. A new
+//! window or lease resets it. A backup or upkeep does not, as long as a guest stays in use.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -44,7 +45,7 @@ pub type SleepWatches = BTreeMap<HostName, SleepWatch>;
 /// How close a host is to its sleep.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sleep {
-    /// Nothing but the use of guests keeps it on.
+    /// Nothing but the use of guests keeps it on, or a backup that began during that use.
     Due,
     /// Its last reason ends at this time, which is close.
     Soon(Timestamp),
@@ -129,6 +130,10 @@ pub fn postpone(draft: &mut PlanDraft<'_>, watches: &mut SleepWatches) -> StageO
         let ctx = &draft.context();
         if has_own_reason(ctx, host) {
             watch.own_reason_at = Some(ctx.now);
+            // A wait that goes on through a backup must not expire in it.
+            if standing_postponement(ctx, host).is_some() {
+                watch.contested_at = Some(ctx.now);
+            }
         }
         output.entries.extend(entry_if_ended(ctx, host, watch));
 
@@ -164,7 +169,11 @@ pub fn postpone(draft: &mut PlanDraft<'_>, watches: &mut SleepWatches) -> StageO
 /// Whether `host` has a reason of its own, such as a schedule, a lease or a signal. The pool, its
 /// vote and a postponed sleep do not count.
 fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    ctx.reasons(host).iter().any(|reason| match reason.source {
+    ctx.reasons(host).iter().any(is_own_reason)
+}
+
+fn is_own_reason(reason: &Reason) -> bool {
+    match reason.source {
         ReasonSource::Use => !is_for_use_of_guest(reason),
         ReasonSource::AlwaysOn
         | ReasonSource::Window
@@ -183,7 +192,23 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         | ReasonSource::NextVoter
         | ReasonSource::Notice
         | ReasonSource::Postponed => false,
-    })
+    }
+}
+
+/// The postponement in the journal, unless a new reason for `host` has ended it. A backup or upkeep
+/// does that only once all guests are idle, so that a later use gets a wait of its own.
+fn standing_postponement(ctx: &PlanContext<'_>, host: &HostName) -> Option<Postponement> {
+    let postponement = *ctx.ledger.uses.postponed.get(host)?;
+    let use_may_go_on = || {
+        !ctx.seen.is_complete()
+            || ctx.guests_on(host).any(|guest| use_state(ctx, guest).is_in_use())
+    };
+
+    ctx.reasons(host)
+        .iter()
+        .filter(|reason| is_own_reason(reason))
+        .all(|reason| reason.is_for_backups_or_upkeep() && use_may_go_on())
+        .then_some(postponement)
 }
 
 /// Whether `reason` keeps its host on because a guest that a person brought up is in use.
@@ -197,7 +222,14 @@ fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, watch: &SleepWatch) -> bool {
 }
 
 fn sleep_of(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Sleep {
-    let others = || ctx.reasons(host).iter().filter(|reason| !is_for_use_of_guest(reason));
+    // The limit of a wait is shown and announced during a backup too.
+    let is_postponed = standing_postponement(ctx, host).is_some();
+    let others = || {
+        ctx.reasons(host)
+            .iter()
+            .filter(|reason| !is_for_use_of_guest(reason))
+            .filter(move |reason| !(is_postponed && reason.is_for_backups_or_upkeep()))
+    };
     let is_kept_only_for_use = is_kept_for_guest_in_use(ctx, watch) && !has_own_reason(ctx, host);
     if others().next().is_none() || is_kept_only_for_use {
         return Sleep::Due;
@@ -217,12 +249,8 @@ fn postponement(
     watch: &SleepWatch,
     due: Timestamp,
 ) -> Postponement {
-    if let Some(standing) = ctx.ledger.uses.postponed.get(host)
-        && !has_own_reason(ctx, host)
-    {
-        return *standing;
-    }
-    Postponement { due, is_saving: is_saving(ctx, host, watch) }
+    standing_postponement(ctx, host)
+        .unwrap_or_else(|| Postponement { due, is_saving: is_saving(ctx, host, watch) })
 }
 
 /// Whether the sleep of a host is a saving that nobody has scheduled: the host has stayed on beyond
@@ -261,6 +289,12 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> 
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
     let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;
     is_commanded || is_paused_by_signal || outage::affecting(ctx, host, None).is_some()
+}
+
+/// Whether the sleep after the present reasons of `host` will wait for no guest.
+pub fn is_next_sleep_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let watch = SleepWatch { own_reason_at: Some(ctx.now), ..SleepWatch::default() };
+    is_overridden(ctx, host, &watch)
 }
 
 /// The guests on `host` that have load, and that its sleep might interrupt.
@@ -448,7 +482,7 @@ fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) ->
     }
 
     let has_expired = has_postponement_expired(ctx, host, watch);
-    let is_over = has_own_reason(ctx, host) || has_expired;
+    let is_over = standing_postponement(ctx, host).is_none() || has_expired;
     is_over.then(|| Entry::PostponementEnded {
         host: host.clone(),
         stays_on: has_own_reason(ctx, host) || !loaded_guests(ctx, host, watch).is_empty(),
