@@ -174,8 +174,11 @@ impl<'s> Announcement<'s> {
         }
 
         match self.reason.code {
-            // The holder of the lease was told its end, so it matters only to a guest in use.
-            ReasonCode::LeaseAwake => guest.in_use.is_some(),
+            // The holder of the lease was told its end, so it matters only to a guest in use
+            // that its rule does not protect.
+            ReasonCode::LeaseAwake => {
+                guest.in_use.is_some() && !(rule_has_in_use(guest) && self.waits_for(guest))
+            }
             ReasonCode::Notice => guest.in_use.is_some() || self.host.was_asked_for,
             ReasonCode::Knock => guest.in_use.is_some() || may_be_leased(guest, self.host),
             _ => {

@@ -18,6 +18,7 @@ use crate::plan::constraints::machines;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::pool::outlook::awaited_guests;
+use crate::plan::placement::postponement::is_next_sleep_overridden;
 use crate::reasons::activity::use_state;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
@@ -125,8 +126,9 @@ pub(in crate::plan) fn report(
         let voters_then =
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
         let may_get_vote = voters_then.contains(&host);
+        let waits = !is_next_sleep_overridden(ctx, host);
         let awaited_guests = awaited_guests(ctx, host)
-            .filter(|guest| use_state(ctx, *guest).is_in_use())
+            .filter(|guest| waits && use_state(ctx, *guest).is_in_use())
             .map(|guest| guest.vmid)
             .collect();
         let protected_guests = protected_guests(ctx, host, end);
