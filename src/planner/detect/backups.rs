@@ -26,6 +26,11 @@ impl ChangeDetector<'_> {
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
 
+            // After a break in the network, `ready` is the time of the return, not of the boot.
+            if record.since > Some(ended) {
+                continue;
+            }
+
             let seconds = whole_seconds(ended, ready);
             if seconds != record.startup_seconds {
                 self.note(Entry::StartupMeasured { host: host.clone(), seconds });
