@@ -19,8 +19,8 @@ mod times;
 use std::cell::RefCell;
 use std::time::Duration;
 
-pub use counts::ClaimCounts;
-use events::{Home, Input, only_changes_use};
+pub use counts::{ClaimCounts, Excuse};
+use events::{Home, Input, excuse_for};
 use forecasts::ForecastTimes;
 use monitors::Monitors;
 use spot_model::HostName;
@@ -91,7 +91,7 @@ impl Statements {
     }
 
     pub fn counts(&self) -> ClaimCounts {
-        self.checks.borrow().times.counts
+        self.checks.borrow().times.counts.clone()
     }
 
     /// The false statements as lines for the report about `story`.
@@ -150,12 +150,13 @@ impl Hooks for Statements {
 
         for input in inputs.drain(..) {
             let hosts = home.concerned_by_input(&input);
-            times.excuse(&hosts, world.now());
-            if !home.only_shows_use(&input) {
-                forecasts.excuse(&hosts, &mut times.counts);
+            let excuse = home.excuse_for_input(&input);
+            times.excuse(&hosts, excuse, world.now());
+            if excuse != Excuse::Use {
+                forecasts.excuse(&hosts, excuse, &mut times.counts);
             }
             // The reply to a command already knows that command.
-            if !matches!(input, Input::Host(_) | Input::Guest(_)) {
+            if excuse != Excuse::Command {
                 forecasts.note_event(&hosts, world.now());
             }
         }
@@ -163,16 +164,17 @@ impl Hooks for Statements {
         for (at, event) in events {
             times.note_event(&event, at, &home);
             monitors.note_event(&event);
-            if !only_changes_use(&event) {
+            let excuse = excuse_for(&event);
+            if excuse != Excuse::Use {
                 let hosts = home.concerned_by_switching(home.concerned_by(&event));
-                forecasts.excuse(&hosts, &mut times.counts);
+                forecasts.excuse(&hosts, excuse, &mut times.counts);
                 forecasts.note_event(&hosts, at);
             }
         }
 
         let requests = std::mem::take(requests);
         let failing = times.note_requests(&requests, &home);
-        forecasts.excuse(&home.concerned_by_switching(failing), &mut times.counts);
+        forecasts.excuse(&home.concerned_by_switching(failing), Excuse::Fault, &mut times.counts);
 
         let entries = &turn.report.entries;
         let checked = Turn { published, entries, requests: &requests, world: &world };

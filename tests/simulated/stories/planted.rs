@@ -17,7 +17,7 @@ use spot_policy::text::{PolicyFile, render};
 use spot_service::{Command, CommandReply, TurnReport};
 use spot_story::play::{self, CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story, block_on_local, no_bundles};
-use spot_testkit::statements::Statements;
+use spot_testkit::statements::{Excuse, Statements};
 
 /// host2 is on all the time, and host3 is woken shortly before the end.
 const POLICY: &str = "{ timezone: UTC,
@@ -63,6 +63,7 @@ pub fn trials() -> Vec<Trial> {
         .collect();
     trials.push(Trial::test("planted/nothing", true_statements_are_counted));
     trials.push(Trial::test("planted/replies", false_replies_are_caught));
+    trials.push(Trial::test("planted/excuses", news_excuses_only_the_hosts_that_it_can_affect));
     trials
 }
 
@@ -282,6 +283,29 @@ fn false_replies_are_caught() -> Result<(), Failed> {
 
         let found = played.statements.take_false();
         assert_eq!(found.len(), usize::from(is_false), "{sentence}: {found:?}");
+    }
+    Ok(())
+}
+
+fn news_excuses_only_the_hosts_that_it_can_affect() -> Result<(), Failed> {
+    let planted_reply = Some("host3 will stay off until 2026-01-05T19:00:00Z or later");
+
+    for (news, is_excuse) in [
+        ("cut: host2", false),
+        ("crash_guest: 201", false),
+        ("boot_slow: { host: host3, by: 1s }", true),
+    ] {
+        let planter =
+            Planter { plant: |_, _| (), planted_reply, statements: Statements::default() };
+        let events =
+            format!("{{ at: 'Mon 17:05', up: host2, for: 10m }}, {{ at: 'Mon 17:10', {news} }}");
+        let statements = &play_with(&events, planter)?.statements;
+
+        let found = statements.take_false();
+        assert_eq!(found.len(), usize::from(!is_excuse), "{news}: {found:?}");
+        if is_excuse {
+            assert!(statements.counts().excused.contains_key(&Excuse::ClusterEvent));
+        }
     }
     Ok(())
 }

@@ -12,6 +12,7 @@ use spot_sim::{Phase, World};
 
 use super::Turn;
 use super::claims::{Claim, Kind};
+use super::counts::Excuse;
 
 pub(super) const TOLERANCE: Duration = Duration::from_mins(15);
 
@@ -19,7 +20,7 @@ pub(super) const TOLERANCE: Duration = Duration::from_mins(15);
 pub(super) enum Verdict {
     Kept,
     /// The power-off has run into something that `spot` did not know when it named the time.
-    Excused,
+    Excused(Excuse),
     Broken,
 }
 
@@ -75,8 +76,11 @@ impl Announcement {
         if has_come {
             let is_in_time = (is_near || may_come_early) && !is_overdue;
             Some(if is_in_time { Verdict::Kept } else { Verdict::Broken })
-        } else if may_meet_news && time <= now && self.has_new_obstacle(host, turn, is_overdue) {
-            Some(Verdict::Excused)
+        } else if may_meet_news
+            && time <= now
+            && let Some(obstacle) = self.new_obstacle(host, turn, is_overdue)
+        {
+            Some(Verdict::Excused(obstacle.excuse()))
         } else {
             is_overdue.then_some(Verdict::Broken)
         }
@@ -97,8 +101,8 @@ impl Announcement {
     }
 
     /// `busy` mostly passes within seconds, so it counts only once the time is overdue.
-    fn has_new_obstacle(&self, host: &HostView, turn: &Turn<'_>, is_overdue: bool) -> bool {
-        obstacles(host, &turn.published.status).iter().any(|obstacle| {
+    fn new_obstacle(&self, host: &HostView, turn: &Turn<'_>, is_overdue: bool) -> Option<Obstacle> {
+        obstacles(host, &turn.published.status).into_iter().find(|obstacle| {
             !self.known_obstacles.contains(obstacle)
                 && (is_overdue || !matches!(obstacle, Obstacle::Block(BlockCode::Busy, _)))
         })
@@ -128,6 +132,16 @@ pub(super) enum Obstacle {
     NoSuccessor,
     /// Its guests fit on no other host.
     NoRoom,
+}
+
+impl Obstacle {
+    pub fn excuse(&self) -> Excuse {
+        match self {
+            Obstacle::Use => Excuse::Use,
+            Obstacle::NoSuccessor => Excuse::Fault,
+            Obstacle::Block(..) | Obstacle::Vote | Obstacle::NoRoom => Excuse::Obstacle,
+        }
+    }
 }
 
 pub(super) fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {

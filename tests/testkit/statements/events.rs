@@ -2,14 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
-use spot_planner::ledger::QUICK_RESTART;
-use spot_planner::status::{GuestRuleView, GuestView, Published};
+use spot_planner::ledger::{Entry, QUICK_RESTART};
+use spot_planner::status::{AlertKind, GuestRuleView, GuestView, Published};
 use spot_policy::Condition;
 use spot_service::{Command, GuestRef};
 use spot_sim::script::{Load, Subject};
 use spot_sim::{Event, Phase, World};
 use spot_story::play::ScenarioEvent;
+
+use super::counts::Excuse;
 
 pub(super) type Hosts = BTreeSet<HostName>;
 
@@ -19,7 +22,8 @@ pub(super) enum Input {
     Guest(GuestRef),
     Door(String),
     Signal(String),
-    Everything,
+    Policy,
+    Downtime,
 }
 
 impl Input {
@@ -33,7 +37,8 @@ impl Input {
             ScenarioEvent::Signal(name, _) => vec![Input::Signal(name.clone())],
             // A restart changes no announced time.
             ScenarioEvent::Down { lasting } if *lasting <= QUICK_RESTART => Vec::new(),
-            ScenarioEvent::Down { .. } | ScenarioEvent::Policy(_) => vec![Input::Everything],
+            ScenarioEvent::Down { .. } => vec![Input::Downtime],
+            ScenarioEvent::Policy(_) => vec![Input::Policy],
             ScenarioEvent::Custom(_) => Vec::new(),
         }
     }
@@ -128,17 +133,71 @@ impl Home<'_> {
                 .filter_map(|door| door.host.clone())
                 .collect(),
             Input::Signal(name) => self.readers_of(name),
-            Input::Everything => self.all_hosts(),
+            Input::Policy | Input::Downtime => self.all_hosts(),
         })
     }
 
-    /// Whether an input only tells if a guest is in use.
-    pub fn only_shows_use(&self, input: &Input) -> bool {
-        let (Input::Signal(signal), Some(policy)) = (input, &self.published.policy) else {
-            return false;
-        };
+    /// The hosts that a fault in the status can affect. `host` is the one that it names.
+    pub fn concerned_by_fault(&self, code: &BlockCode, host: Option<&HostName>) -> Hosts {
+        let is_about_quorum =
+            code.definition().alert.is_some_and(|alert| alert.kind == AlertKind::Quorum);
+        if is_about_quorum || code.blocks_all() || code.stops_all_power_offs() {
+            return self.all_hosts();
+        }
 
-        let reads = |condition: &Condition| condition.signal == *signal;
+        match host {
+            // The last policy stays in force.
+            _ if *code == BlockCode::PolicyRefused => Hosts::new(),
+            Some(host) if !self.is_always_on(host) => {
+                let ceph = self.world.ceph_hosts();
+                let hosts = if ceph.contains(host) { ceph } else { Hosts::from([host.clone()]) };
+                self.concerned_by_switching(hosts)
+            }
+            // Every host depends on `spot`, and its guests on the hosts that are always on.
+            Some(_) | None => self.all_hosts(),
+        }
+    }
+
+    /// The hosts concerned by news that comes without an event of the story: a signal has lasted
+    /// long enough to count, prices are known, a mounted share calls, or a guest cannot come.
+    pub fn concerned_by_entry(&self, entry: &Entry) -> Option<(Hosts, Excuse)> {
+        let policy = self.published.policy.as_ref()?;
+        let (hosts, excuse) = match entry {
+            Entry::ConditionChanged { condition, .. } => {
+                let changed = policy.conditions().find(|known| known.to_string() == *condition)?;
+                (self.readers_of(&changed.signal), Excuse::Signal)
+            }
+            Entry::HoursChosen { hours } => {
+                let rule = policy.rules().iter().find(|rule| rule.name == hours.policy)?;
+                (rule.hosts.iter().cloned().collect(), Excuse::Signal)
+            }
+            Entry::DoorCalled { host, reconnects: true, .. } => {
+                (Hosts::from([host.clone()]), Excuse::Client)
+            }
+            Entry::RequestMoved { from, to, booked_from: None, .. } => {
+                (Hosts::from([from.clone(), to.clone()]), Excuse::Obstacle)
+            }
+            _ => return None,
+        };
+        Some((self.concerned_by_switching(hosts), excuse))
+    }
+
+    pub fn excuse_for_input(&self, input: &Input) -> Excuse {
+        match input {
+            Input::Host(_) | Input::Guest(_) => Excuse::Command,
+            Input::Door(_) => Excuse::Client,
+            Input::Signal(signal) if self.only_shows_use(signal) => Excuse::Use,
+            Input::Signal(_) => Excuse::Signal,
+            Input::Policy => Excuse::Policy,
+            Input::Downtime => Excuse::Downtime,
+        }
+    }
+
+    /// Whether a signal only tells if a guest is in use.
+    fn only_shows_use(&self, signal: &str) -> bool {
+        let Some(policy) = &self.published.policy else { return false };
+
+        let reads = |condition: &Condition| condition.signal == signal;
         let shows_use = policy
             .guest_rules()
             .iter()
@@ -230,14 +289,18 @@ impl Home<'_> {
     }
 }
 
-/// Whether an event only begins or ends the use of a guest.
-pub(super) fn only_changes_use(event: &Event) -> bool {
-    matches!(event, Event::Load(Load { guest: Some(_), memory: None, .. }))
+pub(super) fn excuse_for(event: &Event) -> Excuse {
+    match event {
+        Event::Load(Load { guest: Some(_), memory: None, .. }) => Excuse::Use,
+        Event::Knock(_) => Excuse::Client,
+        _ => Excuse::ClusterEvent,
+    }
 }
 
 fn guest_of(event: &Event) -> Option<Vmid> {
     match event {
         Event::Configure { guest, .. }
+        | Event::CrashGuest(guest)
         | Event::DiesOnArrival(guest)
         | Event::HaState { guest, .. }
         | Event::HibernationFails(guest)
@@ -250,9 +313,12 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::MigrationProblems(guest)
         | Event::PauseGuest(guest)
         | Event::PausedOnArrival(guest)
+        | Event::RebootGuest { guest, .. }
         | Event::Relocate { guest, .. }
         | Event::Replicate { guest, .. }
+        | Event::Rollback { guest, .. }
         | Event::Show(guest)
+        | Event::Snapshot { guest, .. }
         | Event::StartGuest(guest)
         | Event::StopGuest(guest)
         | Event::StorageFull(guest)

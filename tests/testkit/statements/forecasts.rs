@@ -9,7 +9,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
-use spot_planner::ledger::Entry;
 use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
 use spot_service::alerts::{self, AlertTopic};
@@ -19,7 +18,7 @@ use spot_sim::Phase;
 use super::Turn;
 use super::announcement::{Obstacle, TOLERANCE, Verdict, empties, obstacles};
 use super::claims::OUTLOOK_DAYS;
-use super::counts::ClaimCounts;
+use super::counts::{ClaimCounts, Excuse};
 use super::events::{Home, Hosts};
 use super::sentences::{self, StatedTime, Switch};
 use super::times::NOTICED_WITHIN;
@@ -60,15 +59,22 @@ enum Hindrance {
 }
 
 impl Hindrance {
-    /// What keeps one host on matters to another only through the votes, a guest or a storage. A
-    /// fault anywhere may keep `spot` from switching `host`.
+    /// What happens to one host matters to another only through the votes, a guest or a storage.
     fn concerns(&self, host: &HostName, turn: &Turn<'_>) -> bool {
-        match self {
+        let home = Home { world: turn.world, published: turn.published };
+        let concerned = match self {
             Hindrance::Obstacle(kept_on, _) => {
-                let home = Home { world: turn.world, published: turn.published };
-                home.concerned_by_switching(Hosts::from([kept_on.clone()])).contains(host)
+                home.concerned_by_switching(Hosts::from([kept_on.clone()]))
             }
-            Hindrance::Fault(..) => true,
+            Hindrance::Fault(faulty, code) => home.concerned_by_fault(code, faulty.as_ref()),
+        };
+        concerned.contains(host)
+    }
+
+    fn excuse(&self) -> Excuse {
+        match self {
+            Hindrance::Obstacle(_, obstacle) => obstacle.excuse(),
+            Hindrance::Fault(..) => Excuse::Fault,
         }
     }
 }
@@ -90,9 +96,10 @@ impl ForecastTimes {
     }
 
     /// Excuses what was said about these hosts so far.
-    pub fn excuse(&mut self, hosts: &Hosts, counts: &mut ClaimCounts) {
-        counts.excused +=
-            self.open.extract_if(.., |said| hosts.contains(&said.stated.host)).count();
+    pub fn excuse(&mut self, hosts: &Hosts, excuse: Excuse, counts: &mut ClaimCounts) {
+        for _ in self.open.extract_if(.., |said| hosts.contains(&said.stated.host)) {
+            counts.count_excuse(excuse);
+        }
         self.read_in.retain(|host, _| !hosts.contains(host));
     }
 
@@ -111,8 +118,11 @@ impl ForecastTimes {
             return Vec::new();
         }
 
-        if turn.entries.iter().any(|stored| is_news(&stored.entry)) {
-            self.excuse(&status.hosts.iter().map(|host| host.name.clone()).collect(), counts);
+        let home = Home { world: turn.world, published: turn.published };
+        for stored in turn.entries {
+            if let Some((hosts, excuse)) = home.concerned_by_entry(&stored.entry) {
+                self.excuse(&hosts, excuse, counts);
+            }
         }
 
         let present = hindrances(status);
@@ -125,7 +135,7 @@ impl ForecastTimes {
             match said.verdict(host, turn) {
                 None => return true,
                 Some(Verdict::Kept) => counts.kept += 1,
-                Some(Verdict::Excused) => counts.excused += 1,
+                Some(Verdict::Excused(excuse)) => counts.count_excuse(excuse),
                 Some(Verdict::Broken) => wrong.push(said.describe(host, turn)),
             }
             false
@@ -210,12 +220,14 @@ impl Statement {
         let name = &host.name;
         let now = turn.world.now();
         let is_on = turn.world.phase(name).is_some_and(Phase::in_cluster);
-        let unless = |is_excused| if is_excused { Verdict::Excused } else { Verdict::Broken };
+        let unless = |news: Option<&Hindrance>| {
+            news.map_or(Verdict::Broken, |news| Verdict::Excused(news.excuse()))
+        };
 
         if now + TOLERANCE < time {
             // What keeps a host on cannot explain that it went off early.
             let may_hasten =
-                |news: &Hindrance| !matches!(news, Hindrance::Obstacle(of, _) if of == name);
+                |news: &&Hindrance| !matches!(news, Hindrance::Obstacle(of, _) if of == name);
             // A host is woken as early as its guests need to be there at the stated time.
             let is_woken_for_it = host.ahead.as_ref().is_some_and(|wake| time <= wake.serves_at)
                 && host.reasons.iter().any(|reason| reason.code == ReasonCode::Ahead);
@@ -224,10 +236,10 @@ impl Statement {
                 && host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
             return match switch {
                 Switch::Off if turn.powers_off(name) => {
-                    Some(unless(self.news.iter().any(may_hasten)))
+                    Some(unless(self.news.iter().find(may_hasten)))
                 }
                 Switch::On if turn.wakes(name) && !is_woken_for_it && !is_still_to_begin => {
-                    Some(unless(!self.news.is_empty()))
+                    Some(unless(self.news.first()))
                 }
                 Switch::Off | Switch::On | Switch::Booked => None,
             };
@@ -242,7 +254,7 @@ impl Statement {
         if has_come || (is_earliest && time <= now) {
             return Some(Verdict::Kept);
         }
-        (time + TOLERANCE < now).then(|| unless(!self.news.is_empty()))
+        (time + TOLERANCE < now).then(|| unless(self.news.first()))
     }
 
     fn describe(&self, host: &HostView, turn: &Turn<'_>) -> String {
@@ -271,18 +283,6 @@ fn warnings(status: &Status) -> Vec<String> {
         .filter(|alert| alert.after.is_zero() || alert.sentence.contains(" or later"))
         .map(|alert| alert.sentence)
         .collect()
-}
-
-/// Whether an entry records something new that comes without an event of the story: a signal has
-/// lasted long enough to count, prices are known, a mounted share calls, or a guest cannot come.
-fn is_news(entry: &Entry) -> bool {
-    matches!(
-        entry,
-        Entry::ConditionChanged { .. }
-            | Entry::HoursChosen { .. }
-            | Entry::DoorCalled { reconnects: true, .. }
-            | Entry::RequestMoved { booked_from: None, .. }
-    )
 }
 
 fn is_in_use(host: &HostView, status: &Status) -> bool {

@@ -12,8 +12,8 @@ use spot_sim::Event;
 use super::Turn;
 use super::announcement::{Announcement, TOLERANCE, Verdict};
 use super::claims::{self, Claim, Kind};
-use super::counts::ClaimCounts;
-use super::events::{Home, Hosts};
+use super::counts::{ClaimCounts, Excuse};
+use super::events::{Home, Hosts, excuse_for};
 use super::latent::LatentFaults;
 
 /// What `spot` says this soon after an event need not take that event into account.
@@ -41,8 +41,9 @@ struct HostTimes {
 
 impl AnnouncedTimes {
     pub fn note_event(&mut self, event: &Event, at: Timestamp, home: &Home<'_>) {
-        self.excuse(&home.concerned_by(event), at);
-        self.excuse(&home.concerned_through_ceph(event), at + CEPH_FAILURE_COUNTS_AFTER);
+        let excuse = excuse_for(event);
+        self.excuse(&home.concerned_by(event), excuse, at);
+        self.excuse(&home.concerned_through_ceph(event), excuse, at + CEPH_FAILURE_COUNTS_AFTER);
         self.latent_faults.note(event);
     }
 
@@ -53,19 +54,21 @@ impl AnnouncedTimes {
             .filter(|request| self.latent_faults.take_for(request))
             .flat_map(|request| request.hosts().into_iter().cloned())
             .collect();
-        self.excuse(&hosts, home.world.now());
+        self.excuse(&hosts, Excuse::Fault, home.world.now());
         hosts
     }
 
     /// Excuses what was announced so far. What the status repeats after the event must hold again.
-    pub fn excuse(&mut self, hosts: &Hosts, at: Timestamp) {
+    pub fn excuse(&mut self, hosts: &Hosts, excuse: Excuse, at: Timestamp) {
         for host in hosts {
             let times = self.hosts.entry(host.clone()).or_default();
             times.last_event = times.last_event.max(Some(at));
             times.outlook_read_for = None;
             for announcement in times.announced.values_mut().filter(|known| !known.is_settled) {
                 announcement.is_settled = true;
-                self.counts.excused += usize::from(announcement.is_heard);
+                if announcement.is_heard {
+                    self.counts.count_excuse(excuse);
+                }
             }
             times.announced.retain(|(kind, _), _| *kind == Kind::NotifiedOffAt);
         }
@@ -168,7 +171,7 @@ impl HostTimes {
             }
             match verdict {
                 Verdict::Kept => counts.kept += 1,
-                Verdict::Excused => counts.excused += 1,
+                Verdict::Excused(excuse) => counts.count_excuse(excuse),
                 Verdict::Broken => {
                     broken.insert(kind, known.describe(host, turn.world));
                 }
