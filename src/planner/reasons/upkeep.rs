@@ -3,6 +3,7 @@
 //! No API call starts a scrub, so `spot` can only have the host on at the right time. Once a scrub
 //! runs, the inhibitor keeps the host on. Such a window brings no guests and no turn with the vote.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::civil::{Date, Time, Weekday, time};
@@ -37,6 +38,8 @@ const MAX_RENEWAL_TIME: Duration = Duration::from_mins(5 * 60 + 15);
 pub(crate) const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 /// So many windows of a host are searched for one that is long enough for a renewal.
 const WINDOWS_SEARCHED: usize = 32;
+/// So many tries for a renewal are searched for one that is allowed. They cover the forecast's week.
+const RENEWALS_SEARCHED: usize = 8;
 const DAY: Duration = Duration::from_hours(24);
 /// After this many windows in which a chore was not done, the host is no longer woken for it.
 const MAX_TRIES: u32 = 3;
@@ -61,7 +64,7 @@ impl UpkeepWindow {
     }
 }
 
-pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let reason = |window: UpkeepWindow| Reason {
         until: Some(window.closes),
         ..Reason::new(ReasonSource::Upkeep, window.coded(), window.opens)
@@ -147,12 +150,16 @@ fn renewal_window(
         return None;
     }
 
-    let begins = renewal_begins(settings, record, due, facts.now, zone)?;
-    let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
-    let mut closes = begins.checked_add(MAX_RENEWAL_TIME).ok()?;
-    if closes <= opens {
-        return None;
-    }
+    let try_from = |from| {
+        let begins = renewal_begins(settings, record, due, from, zone)?;
+        let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
+        Some(opens..begins.checked_add(MAX_RENEWAL_TIME).ok()?)
+    };
+    // A try that lies wholly within a time off is followed by the first one after that time.
+    let Range { start: opens, end: mut closes } =
+        std::iter::successors(try_from(facts.now), |skipped| try_from(skipped.start))
+            .take(RENEWALS_SEARCHED)
+            .find(|times| !times.is_empty())?;
 
     // A renewal that begins late still gets its whole time.
     let has_begun = record.upkeep.tries.get(&chore).is_some_and(|tries| tries.until == closes);
