@@ -25,7 +25,7 @@ use crate::reasons::backup_needs::time_after_a_sleep;
 use crate::reasons::ways::{TEST_WAKE_TIMEOUT, usable};
 use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
-    readiness, sender, wake_blocks,
+    readiness, sender, upkeep, wake_blocks,
 };
 
 /// The pause after a wake that sent nothing, if only another attempt can show that sending works.
@@ -429,6 +429,11 @@ fn is_woken_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let mut reasons = ctx.reasons(host).to_vec();
     reasons.retain(|reason| lasts_until(ctx, reason, at));
     let facts_then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
+    // A host that is off when its scrub should begin is no longer woken for it.
+    if upkeep::reasons(&facts_then, host).is_empty() {
+        reasons.retain(|reason| reason.source != ReasonSource::Upkeep);
+    }
+
     !reasons.is_empty()
         && !may_be_under_repair(ctx, host, &reasons)
         && wake_blocks::may_wake(&facts_then, host, &reasons).is_ok()
