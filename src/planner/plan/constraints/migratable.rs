@@ -394,7 +394,7 @@ pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a 
 
 /// Whether a guest has started since its configuration was read. Pending changes take effect at a
 /// start, so that answer may be outdated.
-fn has_started_since_last_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub fn has_started_since_last_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let Some(age) = ctx.seen.age(&Question::Guest(guest.vmid)) else { return false };
     let Some(uptime) = guest.uptime_seconds else { return false };
     guest.status == RunState::Running

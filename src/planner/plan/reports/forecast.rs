@@ -12,6 +12,7 @@ use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, V
 use spot_policy::Policy;
 
 use crate::ledger::NotMoved;
+use crate::plan::constraints::migratable::has_started_since_last_read;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::constraints::target::lacking_on_other_hosts;
 use crate::plan::context::PlanContext;
@@ -213,18 +214,17 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     let first_choice = guest.rule.and_then(|rule| rule.prefer.first());
     let is_near_edge = hosts_near_edge.contains(&guest.host)
         || first_choice.is_some_and(|host| hosts_near_edge.contains(host));
+    // The agenda must know from the start whether a guest will keep its host on.
+    let may_keep_host_on =
+        tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
     let needs_facts = match ctx.seen.answers.get(&Question::Guest(guest.vmid)) {
-        Some(stamped) => {
+        // A start applies pending changes, and the machine version of an updated QEMU.
+        Some(stamped) if !has_started_since_last_read(ctx, guest) => {
             let is_about_this_host = guest.facts(ctx.seen).is_some() || stamped.answer.is_err();
             let is_up_to_date = is_recent(stamped) && is_about_this_host;
             is_near_edge && !is_up_to_date
         }
-        // The agenda must know from the start whether a guest will keep its host on.
-        None => {
-            let may_keep_host_on =
-                tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
-            is_near_edge || may_keep_host_on
-        }
+        Some(_) | None => is_near_edge || may_keep_host_on,
     };
     if needs_facts {
         ctx.ask_for_configuration(guest.vmid);
