@@ -236,7 +236,11 @@ impl HostOutlook {
                 && !settings.uninhibited.contains(&Inhibitor::Backups)
                 && is_backup_running(ctx, host),
             waits_for_backups: waits_for_backups(ctx, host),
-            stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
+            stays: present
+                .chain(booked)
+                .chain(ForeseenStay::for_use(ctx, host))
+                .chain(ForeseenStay::for_zfs_scan(ctx, host, settings).filter(|_| is_on))
+                .collect(),
             may_be_broken,
             drain_time: if has_migrating_guests(ctx, host) {
                 ASSUMED_DRAIN
@@ -459,6 +463,27 @@ impl ForeseenStay {
             guest_elsewhere: GuestElsewhere::of(ctx, host, lease),
             ..stay
         }
+    }
+
+    /// The stay for a running scrub or resilver, if the next sleep of `host` would wait for it.
+    fn for_zfs_scan(
+        ctx: &PlanContext<'_>,
+        host: &HostName,
+        settings: &HostSettings,
+    ) -> Option<ForeseenStay> {
+        let (pool, kind, _) = ctx.ledger.host(host).upkeep.health.running_scans().next()?;
+        if settings.uninhibited.contains(&Inhibitor::Zfs) {
+            return None;
+        }
+
+        // A scan earns no vote, but a voter that cannot go off is not replaced.
+        let is_voter = ctx.ledger.voters.hosts.contains(host);
+        let trust = if is_voter { Trust::AT_ONCE } else { Trust::Ignored };
+        let sentence = format!("the {kind} of its ZFS pool {pool} is running");
+        Some(ForeseenStay {
+            trust,
+            ..ForeseenStay::open(beginning(ctx), OnKind::Blocked, sentence)
+        })
     }
 
     /// The stay for a guest that is in use now, if the next sleep of `host` would wait for it.
