@@ -160,13 +160,20 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &HostSettings) 
         return facts.lead(host);
     }
 
-    let has_stopped_guests = facts.ledger.stopped_for_power_off(host).is_some();
-    let sleep = if has_stopped_guests {
+    let sleep = if are_guests_interrupted(facts, host) {
         power_cycle_time(record, settings)
     } else {
         shortest_sleep(record, settings)
     };
     sleep.max(sleep_before_backups(facts, host, settings)).max(facts.lead(host))
+}
+
+/// Whether guests were stopped for a power-off of `host`, and none has started there since. One
+/// that could not start again after a cancelled power-off says nothing about the others.
+fn are_guests_interrupted(facts: &Facts<'_>, host: &HostName) -> bool {
+    facts.ledger.stopped_for_power_off(host).is_some_and(|stopped| {
+        facts.guests_on(host).filter_map(|guest| guest.record.runs()).all(|run| run.at <= stopped)
+    })
 }
 
 /// The time that a host needs to go off, and to be back with the guests that its backups need.
@@ -216,6 +223,6 @@ pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
 }
 
 /// Whether a person or a signal keeps `host` off against a wish of its policy.
-pub(super) fn kept_off_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
+pub(crate) fn kept_off_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
     facts.pausing_signal(host).is_some() || pause_against(facts, host, wish).is_some()
 }
