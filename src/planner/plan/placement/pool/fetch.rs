@@ -14,8 +14,8 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room};
 use crate::plan::placement::evacuation::may_stop;
 use crate::reasons::obstacle::migration_method;
-use crate::reasons::schedule::kept_off;
-use crate::reasons::{Guest, GuestScope, Reason, ReasonSource, outage, requests};
+use crate::reasons::schedule::kept_off_against;
+use crate::reasons::{Guest, GuestScope, Reason, ReasonSource, Wish, outage, requests};
 
 /// A host that was woken for a stopped guest stays on for it this long at most.
 const FETCH_WITHIN: Duration = Duration::from_mins(30);
@@ -64,7 +64,15 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let (stopped, cause) = guest.record.stopped()?;
     let host = &guest.host;
     let record = ctx.ledger.host(host);
-    if guest.preemptible() || record.hold.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
+    let stopped_with_host = cause == StopCause::WithHost;
+    // A guest that was lost with its host is new demand, which takes priority over an earlier plain
+    // `spot down`. That command was to leave it running.
+    let wish = if stopped_with_host { Wish::demand(stopped.at) } else { Wish::ROUTINE };
+    if guest.preemptible()
+        || record.hold.is_some()
+        || kept_off_against(ctx, host, wish)
+        || ctx.wanted(host)
+    {
         return None;
     }
 
@@ -84,7 +92,6 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
         return None;
     }
 
-    let stopped_with_host = cause == StopCause::WithHost;
     let is_due = match (record.off, record.came_up) {
         // Only a host that was lost is woken, not one that was meant to go off.
         (Some(off), _) if stopped_with_host => off.is_unwanted(),
