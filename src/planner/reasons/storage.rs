@@ -26,6 +26,7 @@ use super::facts::{Facts, Guest};
 use super::order::Wish;
 use super::pause::pause_against;
 use super::reason::{GuestScope, Reason, ReasonSource};
+use super::state_storage::starts_at_boot;
 use super::{outage, timed, wake_blocks};
 
 /// Network file systems: a host that has them mounted hangs when their server is off.
@@ -240,6 +241,12 @@ fn guest_needs_server(
     // Somebody has asked for this very guest.
     if host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) {
         return true;
+    }
+    // A wake for upkeep starts only the guests with "Start at boot", and those that they need.
+    let is_only_upkeep = host_reasons.iter().all(|reason| reason.source == ReasonSource::Upkeep);
+    let has_users = facts.dependencies.users_of(guest.vmid).next().is_some();
+    if is_only_upkeep && !starts_at_boot(facts, guest) && !has_users {
+        return false;
     }
     // The guest is due to be started, and its host has a reason to be on.
     host_wanted_since.is_some() && timed::should_run(facts, guest)
