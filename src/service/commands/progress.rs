@@ -140,6 +140,10 @@ impl ProgressTracker {
             let continued = previous.get(&id).filter(|known| {
                 known.since == active.since && known.state != CommandState::Cancelled
             });
+            if continued.is_none() && turn.was_carried_out_earlier(&active) {
+                continue;
+            }
+
             // A request for a guest may have moved to another host.
             let host = active.host.clone();
             let mut command = continued.cloned().unwrap_or(active);
@@ -285,6 +289,15 @@ impl ProgressTracker {
 }
 
 impl TurnSnapshot<'_> {
+    /// Whether this is a `spot down` whose host has been off since, and is on again. Its pause may
+    /// outlast a restart of the service, which must not take the command for an unfinished one.
+    fn was_carried_out_earlier(&self, command: &CommandView) -> bool {
+        let record = self.ledger.host(&command.host);
+        command.want == CommandWant::Down
+            && record.member
+            && record.booted.min(record.came_up) > Some(command.since)
+    }
+
     /// Every active command by its id, before its progress is computed.
     fn active_commands(&self) -> BTreeMap<String, CommandView> {
         let mut commands = Vec::new();
