@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use spot_messages::{ReasonCode, StateCode};
 
 use super::hosts::HostView;
-use super::week::{DAYS, HostHours, Outlook, WeekPeriod, is_paused};
+use super::week::{DAYS, HostHours, Outlook, WeekPeriod, is_paused, time_words};
 use super::{Published, ReasonView, Status, WindowView};
 use crate::ledger::{OnKind, WINDOW_COUNTS_AS_OPEN};
 
@@ -76,6 +76,7 @@ impl Outlook<'_> {
                 .filter(|switch| !is_before_end_of_door(host, switch));
             host.next_reason =
                 next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));
+            name_wake_for_others(host, &hours, now);
         }
     }
 }
@@ -88,6 +89,21 @@ impl ReasonView {
         // Two requests of one person have the same sentence, and so have two windows of a schedule.
         let lasts = self.until.is_none_or(|until| period.until <= until);
         (self.sentence == period.sentence && lasts) || (is_vote && period.kind == OnKind::Vote)
+    }
+}
+
+/// Adds to each pause of a host that is off when the need of another host will interrupt it.
+fn name_wake_for_others(host: &mut HostView, hours: &HostHours, now: Timestamp) {
+    let Some(wake) = hours.wake_after(now) else { return };
+    if host.state != StateCode::Off || wake.kind != OnKind::Guests {
+        return;
+    }
+
+    let time = time_words(wake.from, !wake.open);
+    for pause in host.reasons.iter_mut().filter(|reason| reason.keeps_off()) {
+        if pause.until.is_some_and(|end| wake.from < end) {
+            pause.sentence += &format!(", but {} from {time}", wake.sentence);
+        }
     }
 }
 

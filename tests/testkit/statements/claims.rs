@@ -47,10 +47,7 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
             .iter()
             .filter(|window| window.host == host.name)
             .map(|window| window.opens);
-        let end = host
-            .why()
-            .filter(|reason| reason.keeps_off())
-            .and_then(|pause| holds_until(host, pause));
+        let end = kept_off_until(host, published);
         times.push((Kind::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
 
@@ -73,6 +70,20 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
         heard_after,
     });
     in_status.chain(notified).collect()
+}
+
+/// Until when the status says that a pause keeps `host` off. The forecast adds when another host
+/// will need its storage; it is too slow to be made for other hosts as well.
+fn kept_off_until(host: &HostView, published: &Published) -> Option<Timestamp> {
+    let end = holds_until(host, host.why().filter(|reason| reason.keeps_off())?)?;
+    let settings = published.policy.as_ref().and_then(|policy| policy.host(&host.name));
+    if settings.is_none_or(|settings| settings.serves.is_empty()) {
+        return Some(end);
+    }
+
+    let mut shown = [host.clone()];
+    published.add_forecast(&mut shown);
+    holds_until(&shown[0], shown[0].why()?)
 }
 
 /// The end of a pause, or the earlier time from which its sentence says that the host can be woken.
