@@ -69,6 +69,7 @@ pub(super) struct Monitors {
 
 impl Monitors {
     pub fn note_event(&mut self, event: &Event) {
+        self.starts.note_event(event);
         if let Event::Crash(host) | Event::Cut(host) = event {
             let history = self.hosts.entry(host.clone()).or_default();
             history.is_lost |= history.was_up;

@@ -8,8 +8,8 @@ use spot_model::Vmid;
 use spot_model::request::Request;
 use spot_planner::ledger::StopCause;
 use spot_planner::status::GuestView;
-use spot_sim::Phase;
 use spot_sim::guests::GuestRunState;
+use spot_sim::{Event, Phase};
 
 use super::Turn;
 
@@ -27,6 +27,13 @@ pub(super) struct GuestStarts {
 }
 
 impl GuestStarts {
+    /// A guest that a person stops has started, even if no turn has seen it run for a minute.
+    pub fn note_event(&mut self, event: &Event) {
+        if let Event::StopGuest(vmid) = event {
+            self.requested.remove(vmid);
+        }
+    }
+
     pub fn follow(&mut self, turn: &Turn<'_>) {
         let now = turn.world.now();
         for request in turn.requests {
