@@ -138,7 +138,7 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
         |end| matches!(host.next_switch, Some(NextSwitch::Off { at, .. }) if at == end);
     html! {
         (reason_sentence(ctx, host, reason))
-        @if let Some(until) = reason.until && !turns_off_at(until) && host.effect_of(reason).is_none() {
+        @if let Some(until) = host.shown_end(reason) && !turns_off_at(until) && host.effect_of(reason).is_none() {
             (ctx.time_note("until", until))
         }
     }

@@ -98,7 +98,7 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
             }
             section.card id="facts" aria-labelledby="facts-title" {
                 h2 id="facts-title" { "Details" }
-                (facts(ctx, &why.host, why.next_window.as_ref()))
+                (facts(ctx, &why.host, why.next_window.as_ref().map(WindowView::listed).unwrap_or_default().first()))
             }
         }
     }
