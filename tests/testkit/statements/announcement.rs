@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_model::request::Request;
-use spot_model::{HostName, Vmid};
+use spot_model::{HookPoint, HostName, Vmid};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{BlockView, HostView, Status};
 use spot_sim::{Phase, World};
@@ -93,11 +93,15 @@ impl Announcement {
         let is_declined = turn.entries.iter().any(|stored| {
             matches!(&stored.entry, Entry::PowerOffDeclined { host, .. } if *host == view.name)
         });
+        let runs_hook = turn.entries.iter().any(|stored| {
+            matches!(&stored.entry, Entry::HookStarted { host, point: HookPoint::BeforeOff, .. } if *host == view.name)
+        });
         let names_next_try =
             view.holds.iter().any(|block| block.is_retried() && block.until > Some(time));
         let has_failed = time <= turn.world.now() && !self.is_withdrawn && names_next_try;
         let is_later_turn = self.made < turn.world.now();
-        has_failed || (is_later_turn && (is_declined || empties(&view.name, turn.requests)))
+        has_failed
+            || (is_later_turn && (is_declined || runs_hook || empties(&view.name, turn.requests)))
     }
 
     /// `busy` mostly passes within seconds, so it counts only once the time is overdue.
