@@ -34,7 +34,7 @@ mod why;
 
 use std::collections::BTreeSet;
 
-pub use agenda::{Agenda, QuietView, WindowView};
+pub use agenda::{Agenda, QuietView, WindowPart, WindowView};
 pub use booking_preview::{booking_effects, settled_end};
 pub use bookings::BookingView;
 pub use cluster_history::ClusterHistory;

@@ -7,26 +7,13 @@ use std::collections::BTreeSet;
 
 use spot_model::HostName;
 
-use super::file::{CephPoolFile, WorldFile};
+use super::ceph_state::{Ceph, CephPoolFile};
+use super::file::WorldFile;
 use super::power::Host;
 use super::world::World;
 
 /// PVE's default, which a home gets if enough of its hosts have OSDs.
 const DEFAULT_POOL: CephPoolFile = CephPoolFile { size: 3, min_size: 2 };
-
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Ceph {
-    pub pool: Option<CephPoolFile>,
-    /// The flag for the whole cluster.
-    pub noout: bool,
-    pub noout_for: BTreeSet<HostName>,
-    /// The hosts of which one OSD has failed.
-    pub failed_disks: BTreeSet<HostName>,
-    /// Data is degraded, so that no daemon is safe to stop.
-    pub needs_all: bool,
-    pub is_recovering: bool,
-    pub times_out: bool,
-}
 
 impl Ceph {
     pub fn new(file: &WorldFile) -> Ceph {

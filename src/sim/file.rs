@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 use spot_yaml::reader::complaint;
 
+use super::ceph_state::CephPoolFile;
 use super::habit::Habit;
 use super::interruptions::BackupMode;
 use super::qemu::QemuVersion;
@@ -182,14 +183,6 @@ pub struct HostFile {
     /// The host is behind a switched plug with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
-}
-
-/// How many copies Ceph keeps, and how many it needs to serve reads and writes.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CephPoolFile {
-    pub size: usize,
-    pub min_size: usize,
 }
 
 /// A host's `/etc/vzdump.conf`.

@@ -87,6 +87,7 @@
 pub mod answer;
 mod cached_quorum;
 mod ceph;
+mod ceph_state;
 mod circles;
 pub mod clock;
 mod devices;

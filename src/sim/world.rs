@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
-use super::ceph::Ceph;
+use super::ceph_state::Ceph;
 use super::circles::Circles;
 use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};

@@ -6,8 +6,7 @@ use jiff::Timestamp;
 
 use crate::plan::outlook::Assumption;
 use crate::plan::own_hours::without;
-use crate::status::agenda::WindowPart;
-use crate::status::{Published, WindowView};
+use crate::status::{Published, WindowPart, WindowView};
 
 /// Whether the host of a window is kept off for all that is left of it.
 pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -> bool {
