@@ -249,7 +249,7 @@ impl ProgressTracker {
         // If the action is retried, `until` is the time of the next attempt and not the end of the
         // block.
         let will_retry = block.code.tried_again() || turn.was_declined(command, block);
-        let until = if will_retry { None } else { block.until };
+        let until = if will_retry || turn.stays_on_after(block) { None } else { block.until };
         if let Some(until) = until {
             self.schedule_turn(until);
         }

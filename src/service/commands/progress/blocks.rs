@@ -32,6 +32,17 @@ impl WaitEnd {
 }
 
 impl TurnSnapshot<'_> {
+    /// Whether a guest will keep the host on when the minimum time of this block has passed.
+    pub(super) fn stays_on_after(&self, block: &Blocked) -> bool {
+        block.code == BlockCode::MinOn
+            && self
+                .plan
+                .reports
+                .forecasts
+                .iter()
+                .any(|guest| !guest.stops && block.host.as_ref() == Some(&guest.host))
+    }
+
     /// Why a host that is on cannot be used, such as an API that does not answer.
     pub(super) fn not_ready(&self, host: &HostName) -> Option<&Blocked> {
         self.plan
