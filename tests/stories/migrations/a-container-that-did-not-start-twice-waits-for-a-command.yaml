@@ -29,3 +29,4 @@ expect:
   - { from: "Tue 18:30", until: "Wed 19:59", running: { 201: host2 }, at_most: { moves: 0 } }
   - { from: "Wed 19:59", at_most: { moves: 2 } }
   - { from: "Wed 20:20", running: { 201: host2 } }
+  - { from: "Wed 20:00", warned: [sleep_undone], of: [host2] }
