@@ -27,6 +27,8 @@ use crate::reasons::{Blocker, Guest, PlanResult};
 const READ_BEFORE_EDGE: Duration = Duration::from_secs(1800);
 /// … unless they are younger than this.
 const MAX_ANSWER_AGE: Duration = Duration::from_secs(5400);
+/// PVE reports all facts of a VM this long after its start.
+const START_TAKES: Duration = Duration::from_secs(30);
 
 /// A guest that will not migrate, and what happens to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -221,7 +223,9 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
         // A start applies pending changes, and the machine version of an updated QEMU.
         Some(stamped) if !has_started_since_last_read(ctx, guest) => {
             let is_about_this_host = guest.facts(ctx.seen).is_some() || stamped.answer.is_err();
-            let is_up_to_date = is_recent(stamped) && is_about_this_host;
+            let is_up_to_date = is_recent(stamped)
+                && is_about_this_host
+                && !was_read_at_its_start(ctx, guest, stamped);
             is_near_edge && !is_up_to_date
         }
         Some(_) | None => is_near_edge || may_keep_host_on,
@@ -234,6 +238,16 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     if guest.ha.is_some() && ha_status.is_none_or(|stamped| is_near_edge && !is_recent(stamped)) {
         ctx.ask(Question::HaStatus);
     }
+}
+
+/// Whether a VM that has run for a while was last read in the seconds around its start. PVE may
+/// not have reported its machine version then.
+fn was_read_at_its_start(ctx: &PlanContext<'_>, guest: Guest<'_>, read: &StampedAnswer) -> bool {
+    let age = ctx.seen.turn_began.since(read.asked);
+    let uptime = guest.uptime_seconds.map(Duration::from_secs);
+
+    guest.kind == GuestKind::Vm
+        && uptime.is_some_and(|uptime| uptime > 2 * START_TAKES && uptime < age + START_TAKES)
 }
 
 fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
