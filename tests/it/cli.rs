@@ -825,7 +825,8 @@ fn a_service_that_cannot_start_reports_the_cause() {
     home.configure(|config| config.replace("mode: act", "mode: often\nmoed: act"));
     let (code, _, err) = run(&["run"]);
     assert!(code == 2 && err.contains("2 errors") && err.contains("`mode`"), "{code}: {err}");
-    assert!(!err.contains("often") && !err.contains("moed"), "this is the service's log: {err}");
+    assert!(!err.contains("often"), "this is the service's log: {err}");
+    assert!(err.contains("`moed`"), "a misspelt key is no secret: {err}");
 
     home.configure(|config| config.to_owned());
     let journal = home.path("state/journal.db");

@@ -660,7 +660,10 @@ fn a_door_names_its_guest_by_name() {
 
     until(&home, |status| !status["doors"][0]["until"].is_null());
     let misspelt = ask("b");
-    assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
+    assert!(misspelt.status == 503 && misspelt.body.contains("unavailable"));
+    until(&home, |status| {
+        status["doors"][1]["why"].to_string().contains("no guest is called ruter")
+    });
 }
 
 #[test]

@@ -143,7 +143,8 @@ fn a_power_cut_that_takes_the_qdevice_is_not_called_a_reset() {
 
 #[test]
 fn traffic_that_pve_cannot_count_is_worth_one_remark() {
-    let sent = lines("a-guest-has-only-a-passed-through-card", "only passed-through cards");
+    let sent =
+        lines("a-guest-has-only-a-passed-through-card", "(remark) guest 110 has only passed");
     assert_eq!(sent.len(), 1, "{sent:?}");
 }
 

@@ -51,8 +51,9 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
         assert!(out.contains(words), "{words}: {out}{err}");
     }
 
-    let shown = request(page, "GET", "/");
-    for words in ["host2, in use", "Needs</dt><dd>nas", "Needed by</dt><dd>jellyfin"] {
+    assert!(request(page, "GET", "/").contains("(in use)"));
+    let shown = request(page, "GET", "/host/host2");
+    for words in ["in use", "Needs</dt><dd>nas", "Needed by</dt><dd>jellyfin"] {
         assert!(shown.contains(words), "{words}: {shown}");
     }
 }
