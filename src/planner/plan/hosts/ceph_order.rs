@@ -4,11 +4,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use spot_messages::ReasonCode;
 use spot_model::HostName;
 use spot_policy::{HostSettings, Inhibitor};
 
 use crate::plan::context::PlanContext;
-use crate::reasons::{PlanResult, blocked, outage};
+use crate::reasons::load::SPIKES_DELAY_AT_MOST;
+use crate::reasons::{PlanResult, Reason, blocked, outage};
 
 /// A host keeps its place for this long after its last guest has migrated. The HA manager's
 /// watchdog alone can delay its power-off by ten minutes.
@@ -24,7 +26,11 @@ pub fn is_next(
     // Hosts whose guests need each other can only be drained together.
     let together = &ctx.needs.sleeping_together;
     let is_partner = |other: &HostName| together.contains(host) && together.contains(other);
-    let Some(other) = going.iter().find(|other| runs_ceph(ctx, other) && !is_partner(other)) else {
+    let Some(other) = going
+        .iter()
+        .chain(about_to_go_before(ctx, host))
+        .find(|other| runs_ceph(ctx, other) && !is_partner(other))
+    else {
         return Ok(());
     };
     if !runs_ceph(ctx, host)
@@ -36,6 +42,26 @@ pub fn is_next(
 
     let with = format!("{other} goes off first, and Ceph hosts take turns");
     blocked!("busy", host, with).temporary()
+}
+
+/// The hosts of a higher tier that stay on only for some minutes, to see whether their guests are in
+/// use. If `host` overtook one of them, Ceph might keep the more expensive host on all day.
+fn about_to_go_before<'c>(ctx: &'c PlanContext<'_>, host: &HostName) -> Vec<&'c HostName> {
+    let is_commanded = ctx.desired_state(host).is_some_and(|desired| desired.commanded());
+    if is_commanded || ctx.is_leaving(host) || !runs_ceph(ctx, host) {
+        return Vec::new();
+    }
+
+    let ends_soon = |reason: &Reason| {
+        reason.code == ReasonCode::AtWork
+            && reason.until.is_some_and(|until| until <= ctx.now + SPIKES_DELAY_AT_MOST)
+    };
+    ctx.policy
+        .hosts()
+        .keys()
+        .filter(|other| ctx.tier(other) > ctx.tier(host))
+        .filter(|other| !ctx.reasons(other).is_empty() && ctx.reasons(other).iter().all(ends_soon))
+        .collect()
 }
 
 /// Whether `host` runs Ceph and has just been drained, so that no other may overtake it.
