@@ -24,6 +24,7 @@ use crate::plan::constraints::rules::{backoff, guest_waits_block, is_off_by_its_
 use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
+use crate::plan::state::is_outside;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, ReasonSource,
     backup_resume, lease, outage, timed,
@@ -262,6 +263,8 @@ pub fn report_host_off(
     let state_and_remedy = |command: String| {
         if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
             format!("was shut down or rebooted manually; if it stays off, run `{command}`")
+        } else if is_outside(ctx.seen, host) {
+            "is outside the cluster".to_owned()
         } else {
             format!("is off; run `{command}`")
         }
