@@ -212,3 +212,14 @@ fn doctor_before_the_first_start() {
     let out = format!("{before}the clock of host1 is N{after}");
     assert_snapshot("doctor", &screen("doctor", &out, code));
 }
+
+#[test]
+fn a_window_is_skipped_while_its_host_boots_for_it() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:30\nends: Mon 18:00");
+    scene.at("Mon 16:56", "host2 has been woken for the evening");
+    scene.spot("skip host2");
+
+    scene.at("Mon 17:45", "it is off again");
+    scene.spot("history --host host2");
+    scene.matches("skip-while-booting");
+}

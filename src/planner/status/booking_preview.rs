@@ -16,6 +16,7 @@ use crate::ledger::OffBooking;
 use crate::plan::hosts::ahead::lead_times;
 use crate::plan::{Ending, Plan, VoteOutlook};
 use crate::reasons::foreign_backups::ForeignBackups;
+use crate::reasons::schedule::end_of_min_on;
 use crate::reasons::time_off::{delayed_window, end_of_whole_days, is_not_ready, last_midnight};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
@@ -61,6 +62,7 @@ pub fn booking_effects(
     effects.extend(preview.vote());
     effects.extend(preview.replacements());
     effects.extend(preview.obstacle());
+    effects.extend(preview.minimum_time());
     effects.extend(preview.unwatched_machine());
     effects.extend(preview.leases());
     effects.extend(preview.windows());
@@ -83,6 +85,24 @@ struct Preview<'a> {
 }
 
 impl Preview<'_> {
+    /// A host that has already been woken for the skipped window first stays on for its `min_on`.
+    fn minimum_time(&self) -> Option<String> {
+        let Preview { facts, host, from, .. } = *self;
+        let settings = facts.policy.host(host)?;
+        let is_commanded_off = false;
+
+        let end = match facts.ledger.waking(host) {
+            Some(_) => facts.now + settings.min_on,
+            None if facts.seen.is_member(host) => {
+                end_of_min_on(facts, host, settings, is_commanded_off)?
+            }
+            None => return None,
+        };
+        (from < end).then(|| {
+            format!("{host} was just woken, so it first stays on for its minimum time (`min_on`)")
+        })
+    }
+
     fn vote(&self) -> Option<String> {
         let host = self.host;
         let Range { start, end } = self.times_with_vote().into_iter().next()?;

@@ -15,7 +15,7 @@ use spot_model::operation::{OperationEvent, OperationId, OperationStage, Request
 use spot_model::quorum::QuorumCheck;
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Vmid};
-use spot_planner::ledger::{BlockKey, Entry, LeaveCause, StopCause};
+use spot_planner::ledger::{BlockKey, BootCause, Entry, LeaveCause, StopCause};
 use spot_planner::status::EntryView;
 
 use super::steps::{is_step, why_failed};
@@ -105,6 +105,12 @@ impl<'e> Folding<'e> {
             }
             Entry::QuorumChecked { id, quorum, .. } => self.quorum_checked(view, *id, *quorum),
             Entry::Progress { id, event } => self.progress(view, *id, event),
+            // A host boots even if its wake is cancelled after the first packet.
+            Entry::HostUp { host, how: BootCause::Woken, .. }
+                if self.operation(|purpose| *purpose == Move::Wake(host.clone())).is_none() =>
+            {
+                self.keep(view);
+            }
             Entry::HostReady { host, boot_seconds: Some(seconds) } => {
                 self.host_ready(view, host, *seconds);
             }
