@@ -27,7 +27,7 @@ pub(super) fn bar(ctx: &PageContext<'_>, hours: &HostHours) -> Markup {
     let periods: Vec<_> = hours.periods.iter().filter(|period| chart.shows(period)).collect();
     let marks: Vec<_> = marked_times(&ctx.local.at(now))
         .map(|time| (chart.position(time.timestamp()), time))
-        .filter(|(x, _)| 0.0 < *x && *x < 100.0)
+        .filter(|(x, _)| LABELLED.contains(x))
         .collect();
 
     html! {
@@ -40,7 +40,7 @@ pub(super) fn bar(ctx: &PageContext<'_>, hours: &HostHours) -> Markup {
             }
             svg.scale aria-hidden="true" width="100%" height="16" {
                 text y="13" { "now" }
-                @for (x, time) in marks.iter().filter(|(x, _)| LABELLED.contains(x)) {
+                @for (x, time) in &marks {
                     " " text x=(percent(*x)) y="13" text-anchor="middle" {
                         (time.strftime("%H:%M").to_string())
                     }

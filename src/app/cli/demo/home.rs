@@ -111,6 +111,12 @@ impl Home {
             Origin::Readme => {
                 let mut entries = after_setup(&self.policy, &self.world);
                 entries.extend(tested_while_off(&self.policy, &self.world));
+                // The setup has seen all hosts on, and so knows the names of their guests.
+                entries.extend(self.world.guests().map(|guest| Entry::GuestKnown {
+                    guest: guest.vmid,
+                    name: Some(guest.name.clone()),
+                    memory_bytes: None,
+                }));
                 entries
             }
             Origin::BuiltIn => after_setup(&self.policy, &self.world),

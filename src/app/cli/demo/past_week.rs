@@ -66,6 +66,7 @@ pub fn start(home: &Home) -> anyhow::Result<watch::Receiver<PastWeek>> {
     world["start"] = home.world.start().checked_sub(WEEK)?.to_string().into();
     let earlier = Home::new(home.policy.clone(), origin, world.to_string(), DAYS)?;
 
+    output::remark("The past week is still being simulated, so its chart fills in gradually.");
     std::thread::Builder::new().name("past week".into()).spawn(move || {
         simulate(earlier, sender);
         output::remark("The past week and its savings are now complete in the web UI.");
