@@ -446,7 +446,7 @@ fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
     let story = std::fs::read_to_string(path).expect("the story exists");
     let said = Said::of(&story);
     assert!(said.blocks("door_in_vain")[0].remedy.contains("`ignore: [192.168.1.5]`"));
-    assert_eq!(said.lines("keeps waking").len(), 1);
+    assert_eq!(said.lines("remark: 192.168.1.5 keeps waking").len(), 1);
 
     let used = "events:
   - { at: Mon 21:08, load: { guest: 200, cpu: 90% } }
@@ -576,12 +576,13 @@ fn the_measures_of_a_use_are_named() {
 
 #[test]
 fn in_use_is_recommended_only_for_a_rule_without_it() {
+    // For the first 24 hours, spot waits for the guests that it found running in any case.
     for (key, is_recommended) in
         [("", true), (", in_use: wait", false), (", in_use: ignore", false)]
     {
         let text = format!(
-            "home: single\nexpect: []\nbegins: Mon 10:00\nends: Mon 14:00\npolicy:\n  \
-             hosts: {{ host1: {{ tier: medium, mac: 'a8:a1:59:00:00:01', wake: {{ proven: true }} }} }}\n  \
+            "home: single\nexpect: []\nbegins: Mon 10:00\nends: Tue 11:00\npolicy:\n  \
+             hosts: {{ host1: {{ tier: medium, lease: 25h, mac: 'a8:a1:59:00:00:01', wake: {{ proven: true }} }} }}\n  \
              guests: [{{ match: {{ any: true }}, otherwise: shutdown{key} }}]\n"
         );
         let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);

@@ -69,7 +69,7 @@ exceptions! {
     AFTER_A_POWER_CUT [UnwantedStarts] "concepts.md"
         "A guest runs again when its host is back, unless you stopped it"
     DOUBTFUL_CLOCK [HostsOnForNothing] "safety.md"
-        "It stops nothing and powers nothing off, and no lease, pause or manual shutdown expires."
+        "It stops nothing and powers nothing off, and no request, pause or manual shutdown expires."
     COMMAND_COMES_FIRST [UsesFailed, BackupsLost] "concepts.md"
         "`spot drain`, the guest's own `run:` window, `preemptible` and an outage come first."
 }
