@@ -246,6 +246,10 @@ impl Home<'_> {
         for rule in policy.rules() {
             if rule.conditions().any(reads) || rule.cheapest.as_deref() == Some(signal) {
                 hosts.extend(rule.hosts.iter().cloned());
+                // A condition for guests names no host, and its guests may be on any.
+                if rule.rest_when.as_ref().is_some_and(|rest| rest.guests.is_some()) {
+                    hosts.extend(self.hosts_for(|_| true));
+                }
             }
         }
         for rule in policy.guest_rules().iter().filter(|rule| rule.conditions().any(reads)) {
