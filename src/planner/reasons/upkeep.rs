@@ -170,6 +170,19 @@ fn renewal_window(
     Some(UpkeepWindow { host: host.clone(), chore, opens, closes })
 }
 
+/// When `host` would be woken for the first try of a renewal that begins `after` that time.
+pub(crate) fn wake_for_next_renewal(
+    policy: &spot_policy::Policy,
+    host: &HostName,
+    after: Timestamp,
+) -> Option<Timestamp> {
+    let settings = policy.host(host)?;
+    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
+    let fires = next_timer(Chore::Renewal, after + settings.boot_within, &zone)?;
+
+    Some(clear_of_quiet_hours(settings, fires) - settings.boot_within)
+}
+
 /// Whether a window of `host` gives PVE enough time for the renewal before the owner is warned.
 fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) -> bool {
     let Some(ends) = facts

@@ -17,6 +17,7 @@ use crate::plan::outlook::settings::{ScheduleTerms, WindowCertainty};
 use crate::plan::outlook::{ForeseenStay, HostOutlook, StaySource, Trust};
 use crate::plan::own_hours::{Wakes, own_reasons};
 use crate::plan::{SHORTEST_VOTE_TURN, SleepVerdict};
+use crate::reasons::upkeep::wake_for_next_renewal;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{BlockView, HostView, Published, StateCode, Status};
 
@@ -171,11 +172,13 @@ pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, publis
     let Published { status, upkeep, .. } = published;
     for window in upkeep.iter().filter(|window| window.host == host.name) {
         outlook.stays.push(upkeep_from(window.opens, &window.policy));
-        // PVE's timer may have fired before the renewal was due. It is then tried again a day later.
+        // PVE's timer may have fired before the renewal was due. It is then tried in the next night.
         if window.opens <= status.at && window.policy == phrase!(REASONS, "upkeep/renewal") {
-            outlook
-                .stays
-                .push(upkeep_from(window.opens + Duration::from_hours(24), &window.policy));
+            let again = published
+                .policy
+                .as_ref()
+                .and_then(|policy| wake_for_next_renewal(policy, &host.name, status.at));
+            outlook.stays.extend(again.map(|opens| upkeep_from(opens, &window.policy)));
         }
     }
 
