@@ -50,7 +50,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "sleep_undone/drains",
-        "{host} stays on, because its power-off was cancelled {times} times after guests had stopped or moved. The last cause was: {why}",
+        "{host} stays on, because its power-off was cancelled {times} times after guests had left. The last cause was: {why}",
         "remove that cause; spot tries again when the next window ends, after a day at the latest. To try now: [spot down {host}]",
     ),
     (
