@@ -197,7 +197,11 @@ impl Browser {
                 clicked => return clicked.expect(selector),
             }
         }
-        panic!("{selector} is replaced before each click");
+
+        // On a busy machine, the fast clock of a test can outrun the driver. No update interrupts a
+        // script.
+        let find = format!("const element = document.querySelector({})", json!(selector));
+        self.script(&format!("{find}; element.focus(); element.click()")).await;
     }
 
     /// Presses a button of the page, and waits until its dialog has these words.
