@@ -84,8 +84,15 @@ impl JournalFolder {
 
 impl Drop for JournalFolder {
     fn drop(&mut self) {
-        // If it cannot be removed, a few hundred KiB remain in a folder that the system cleans up.
-        let _ = std::fs::remove_dir_all(&self.0);
+        const ATTEMPTS: usize = 3;
+
+        // A page that still reads the journal can create SQLite's side files during the removal. If
+        // all attempts fail, a few hundred KiB remain in a directory that the system cleans up.
+        for _ in 0..ATTEMPTS {
+            if std::fs::remove_dir_all(&self.0).is_ok() {
+                break;
+            }
+        }
     }
 }
 
