@@ -240,13 +240,14 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     }
 }
 
-/// Whether a VM that has run for a while was last read in the seconds around its start. PVE may
-/// not have reported its machine version then.
+/// Whether a VM that has run for a while was last read in the seconds around its start, before
+/// PVE reported its machine version.
 fn was_read_at_its_start(ctx: &PlanContext<'_>, guest: Guest<'_>, read: &StampedAnswer) -> bool {
     let age = ctx.seen.turn_began.since(read.asked);
     let uptime = guest.uptime_seconds.map(Duration::from_secs);
 
     guest.kind == GuestKind::Vm
+        && guest.facts(ctx.seen).is_some_and(|facts| facts.machine.is_none())
         && uptime.is_some_and(|uptime| uptime > 2 * START_TAKES && uptime < age + START_TAKES)
 }
 
