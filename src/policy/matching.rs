@@ -2,7 +2,7 @@
 //! thousands of both.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::Vmid;
 
@@ -24,34 +24,30 @@ enum Key<'a> {
 pub struct Matcher<'a> {
     rules: &'a [GuestRule],
     filed: BTreeMap<Key<'a>, Vec<usize>>,
-    /// The length of the longest [`Key::Name`].
-    longest: usize,
+    /// The length of each [`Key::Name`].
+    name_lengths: BTreeSet<usize>,
 }
 
 impl<'a> Matcher<'a> {
     pub(super) fn new(rules: &'a [GuestRule]) -> Matcher<'a> {
         let mut filed = BTreeMap::<Key<'_>, Vec<usize>>::new();
-        let mut longest = 0;
+        let mut name_lengths = BTreeSet::new();
         for (number, rule) in rules.iter().enumerate() {
             for key in keys(&rule.matches) {
                 if let Key::Name(name) = &key {
-                    longest = longest.max(name.len());
+                    name_lengths.insert(name.len());
                 }
                 filed.entry(key).or_default().push(number);
             }
         }
-        Matcher { rules, filed, longest }
+        Matcher { rules, filed, name_lengths }
     }
 
     /// The first rule that matches a guest.
     pub fn rule(&self, guest: &GuestTraits<'_>) -> Option<&'a GuestRule> {
         let name = guest.name.unwrap_or_default();
-        let names = name
-            .char_indices()
-            .map(|(at, _)| at)
-            .chain([name.len()])
-            .take_while(|end| *end <= self.longest)
-            .map(|end| Key::Name(&name[..end]));
+        let names =
+            self.name_lengths.iter().filter_map(|length| name.get(..*length)).map(Key::Name);
         let tags = guest.tags.iter().map(|tag| Key::Tag(tag.to_ascii_lowercase().into()));
         let others = guest.pool.map(Key::Pool).into_iter().chain([Key::Vmid(guest.vmid)]);
 
@@ -75,8 +71,6 @@ fn keys(matches: &Match) -> Vec<Key<'_>> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use fastrand::Rng;
     use spot_model::GuestKind;
 
