@@ -56,8 +56,12 @@ impl ReplicationConflict {
 
 impl ReplicationCheck<'_> {
     pub fn conflict(&self, job: &SurveyedJob) -> Option<ReplicationConflict> {
+        if !job.enabled {
+            return None;
+        }
+
         let SurveyedJob { id, schedule, .. } = job;
-        let target = job.target(self.seen).filter(|_| job.enabled)?;
+        let target = job.target(self.seen)?;
         let vmid = job.vmid()?;
         let source = &self.seen.guests.get(&vmid)?.host;
 

@@ -23,6 +23,13 @@ pub fn is_next(
     settings: &HostSettings,
     going: &BTreeSet<HostName>,
 ) -> PlanResult {
+    if !runs_ceph(ctx, host)
+        || settings.uninhibited.contains(&Inhibitor::Ceph)
+        || outage::affecting(ctx, host, None).is_some()
+    {
+        return Ok(());
+    }
+
     // Hosts whose guests need each other can only be drained together.
     let together = &ctx.needs.sleeping_together;
     let is_partner = |other: &HostName| together.contains(host) && together.contains(other);
@@ -33,12 +40,6 @@ pub fn is_next(
     else {
         return Ok(());
     };
-    if !runs_ceph(ctx, host)
-        || settings.uninhibited.contains(&Inhibitor::Ceph)
-        || outage::affecting(ctx, host, None).is_some()
-    {
-        return Ok(());
-    }
 
     let with = format!("{other} goes off first, and Ceph hosts take turns");
     blocked!("busy", host, with).temporary()
@@ -48,7 +49,7 @@ pub fn is_next(
 /// use. If `host` overtook one of them, Ceph might keep the more expensive host on all day.
 fn about_to_go_before<'c>(ctx: &'c PlanContext<'_>, host: &HostName) -> Vec<&'c HostName> {
     let is_commanded = ctx.desired_state(host).is_some_and(|desired| desired.commanded());
-    if is_commanded || ctx.is_leaving(host) || !runs_ceph(ctx, host) {
+    if is_commanded || ctx.is_leaving(host) {
         return Vec::new();
     }
 

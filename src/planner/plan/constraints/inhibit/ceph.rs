@@ -35,7 +35,7 @@ pub fn ceph_outlook(policy: &Policy, seen: &Observation, host: &HostName) -> Opt
     }
 
     let may_pass = ceph.status.recovering_pgs > 0 || absent_hosts(seen, ceph).next().is_some();
-    let flag = missing_flag(seen, host, ceph).filter(|_| settings.before_off.is_empty());
+    let flag = if settings.before_off.is_empty() { missing_flag(seen, host, ceph) } else { None };
     Some(match (objection(seen, host, ceph), flag) {
         (Some(objection), _) if !may_pass => CephOutlook::KeepsOn(objection),
         (_, Some(flag)) => CephOutlook::KeepsOn(flag),
@@ -63,9 +63,8 @@ pub(super) fn can_spare(
     let subject = Subject { host, what: "Ceph", code: BlockCode::Ceph };
     judge_answer(ctx, question.clone(), &subject, |answer| {
         let Answer::Ceph(ceph) = answer else { return Ok(()) };
-        objection(ctx.seen, host, ceph)
-            .or_else(|| missing_flag(ctx.seen, host, ceph).filter(|_| !hook_may_set_flag))
-            .map_or(Ok(()), Blocked::lasting)?;
+        let flag = if hook_may_set_flag { None } else { missing_flag(ctx.seen, host, ceph) };
+        objection(ctx.seen, host, ceph).or(flag).map_or(Ok(()), Blocked::lasting)?;
         further_checks(ceph)
     })?;
 
