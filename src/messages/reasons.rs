@@ -45,7 +45,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("knock", "{by} sent it a magic packet", "[spot undo {host} --yes]"),
     ("knock/guest", "{by} sent a wake-up packet for guest {guest}{called}", ""),
-    ("left_behind", "guest {guest} should run, and is stopped on this host", "[spot down {host}]"),
+    ("left_behind", "guest {guest} should run, and needs this host for that", "[spot down {host}]"),
     (
         "left_behind/requested",
         "guest {guest} is requested, and has not moved to {to} yet",

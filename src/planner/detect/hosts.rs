@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use spot_model::request::Request;
-use spot_model::{HostName, ObservedHost, Readiness, SHUTDOWN_AT_MOST, shutdown_began};
+use spot_model::{
+    Answer, HostName, ObservedHost, Question, Readiness, SHUTDOWN_AT_MOST, shutdown_began,
+};
 
 use super::{BOOT_MARGIN, ChangeDetector, whole_seconds};
 use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
@@ -349,7 +351,22 @@ impl ChangeDetector<'_> {
     fn measured_boot_seconds(&self, host: &HostName) -> Option<u64> {
         let wake = self.ledger.waking(host)?;
         let is_measured = wake.fingerprint.is_some() && self.ledger.is_watched_since(wake.since);
-        is_measured.then(|| whole_seconds(self.at, wake.since))
+        (is_measured && !self.was_cut_off_since(host, wake.since))
+            .then(|| whole_seconds(self.at, wake.since))
+    }
+
+    /// Whether `host` was running while the cluster did not see it. Its wake has then lasted as
+    /// long as the break in the network, which says nothing about its next boot.
+    fn was_cut_off_since(&self, host: &HostName, woken: Timestamp) -> bool {
+        let question = Question::Up(host.clone());
+        let answered_outside = !self.is_standalone(host)
+            && self.seen.last_answer(&question) == Some(&Answer::Up(true))
+            && self.seen.was_asked_since(&question, woken);
+
+        let record = self.ledger.host(host);
+        let was_on_before =
+            record.off.is_none() && record.came_up.is_some_and(|at| at + BOOT_MARGIN < woken);
+        answered_outside || was_on_before
     }
 
     /// Whether a host that comes up waits for this storage. It does not wait for one that was

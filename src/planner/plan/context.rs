@@ -461,7 +461,7 @@ impl<'a> PlanContext<'a> {
     pub fn is_coming_up(&self, host: &HostName) -> bool {
         let may_get_guests = !self.left_alone(host)
             && !self.drained_by_command(host)
-            && !is_outside(self.seen, host);
+            && !is_outside(self.seen, self.ledger, host);
         let waking =
             matches!(self.state(host), HostState::Waking(_)) || self.being_woken.contains(host);
         may_get_guests && self.wanted(host) && waking

@@ -178,7 +178,7 @@ impl Transitions {
 
 /// The state of a host that is not a member of the cluster.
 fn state_of_absent_host(host: &HostName, seen: &Observation, ledger: &Ledger) -> HostState {
-    if is_outside(seen, host) {
+    if is_outside(seen, ledger, host) {
         return HostState::Waking(WakeStage::Booting);
     }
     if ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0) {
@@ -210,19 +210,41 @@ fn stage_before_power_off(host: &HostName, seen: &Observation, ledger: &Ledger) 
 }
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.
-pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
+pub fn is_outside(seen: &Observation, ledger: &Ledger, host: &HostName) -> bool {
+    let question = Question::Up(host.clone());
     seen.is_absent(host)
-        && seen.answer(&Question::Up(host.clone()), MAX_UP_ANSWER_AGE) == Some(&Answer::Up(true))
+        && seen.answer(&question, MAX_UP_ANSWER_AGE) == Some(&Answer::Up(true))
+        // An older answer belongs to an earlier absence.
+        && ledger.host(host).since.is_none_or(|left| seen.was_asked_since(&question, left))
 }
 
 #[cfg(test)]
 mod tests {
     use spot_model::operation::{OperationEvent, Outcome};
     use spot_model::request::Move;
-    use spot_model::{Moment, ObservedHost, Vmid};
+    use spot_model::{Moment, ObservedHost, StampedAnswer, Vmid};
 
     use super::*;
     use crate::ledger::Entry;
+
+    #[test]
+    fn an_answer_from_before_a_power_off_does_not_show_the_host_as_running() {
+        let host = HostName::from("host3");
+        let moment = |seconds| {
+            let monotonic = Duration::from_secs(seconds);
+            Moment { civil: Timestamp::UNIX_EPOCH + monotonic, monotonic }
+        };
+        let mut seen = Observation::blank(moment(60));
+        seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(false)));
+        let mut ledger = Ledger::default();
+        ledger.hosts.entry(host.clone()).or_default().since = Some(moment(40).civil);
+
+        for (asked, expected) in [(10, false), (50, true)] {
+            let answer = StampedAnswer { asked: moment(asked), answer: Ok(Answer::Up(true)) };
+            seen.answers.insert(Question::Up(host.clone()), answer);
+            assert_eq!(is_outside(&seen, &ledger, &host), expected);
+        }
+    }
 
     #[test]
     fn a_host_is_empty_only_when_the_request_for_its_last_guest_has_ended() {

@@ -263,7 +263,7 @@ pub fn report_host_off(
     let state_and_remedy = |command: String| {
         if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
             format!("was shut down or rebooted manually; if it stays off, run `{command}`")
-        } else if is_outside(ctx.seen, host) {
+        } else if is_outside(ctx.seen, ctx.ledger, host) {
             "is outside the cluster".to_owned()
         } else {
             format!("is off; run `{command}`")

@@ -268,7 +268,7 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
             Some(wake) if ctx.set_timer(wake.since + FIRST_PROBE_DELAY).has_expired() => {
                 PROBE_INTERVAL
             }
-            None if is_outside(ctx.seen, host) => PROBE_INTERVAL,
+            None if is_outside(ctx.seen, ctx.ledger, host) => PROBE_INTERVAL,
             None if record.presence() == Presence::Lost => STUCK_HOST_ASKED_EVERY,
             Some(_) | None => continue,
         };

@@ -214,7 +214,7 @@ fn plan_packets(
     settings: &HostSettings,
     desired: &DesiredState,
 ) -> StageOutput {
-    if is_outside(ctx.seen, host) {
+    if is_outside(ctx.seen, ctx.ledger, host) {
         return await_outside_host(ctx, host, settings, desired);
     }
     if let Err(blocker) = may_wake(ctx, host, settings, desired) {

@@ -135,7 +135,7 @@ fn frozen_against_reasons(ctx: &PlanContext<'_>, host: &HostName) -> Option<Bloc
 
 /// A host that is on outside the cluster, or has left it without a shutdown.
 fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
-    if is_outside(ctx.seen, host) {
+    if is_outside(ctx.seen, ctx.ledger, host) {
         return Some(blocked!("outside", host));
     }
     let record = ctx.ledger.host(host);
