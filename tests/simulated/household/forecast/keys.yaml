@@ -30,6 +30,9 @@ keys:
   lease: { hosts: [{ name: HOST, state: "on" }], policy: { hosts: { HOST: { lease: 9h } } } }
   enforce: { policy: { hosts: { HOST: { enforce: true } } } }
   hooks: { policy: { hosts: { HOST: { before_off: slow, after_on: slow } } } }
+  busy_while:
+    events: [{ at: "Mon 03:00", check: { logins-HOST: idle } }]
+    policy: { hosts: { HOST: { busy_while: [logins-HOST] } } }
   upkeep:
     hosts: [{ name: HOST, certificate: { ends_in_days: 12 } }]
     policy: { hosts: { HOST: { upkeep: true } } }
@@ -52,6 +55,8 @@ keys:
         - { name: true-HOST, hosts: [HOST], when: "high > 0", run: [{ from: "00:00", to: "02:30" }] }
         - { name: false-HOST, hosts: [HOST], when: "low > 0", run: [{ from: "16:00", to: "17:00" }] }
   rest_when: { policy: { policies: [{ name: rest-HOST, hosts: [HOST], rest_when: "high > 0" }] } }
+  when_full:
+    policy: { policies: [{ name: full-HOST, hosts: [HOST], when_full: { hosts: [host1], memory: 80%, for: 5m } }] }
   guest_run:
     guests: [{ vmid: VMID, kind: vm, host: HOST, state: stopped, disks: [{ storage: local-lvm }] }]
     policy: { guests: [{ match: { vmid: [VMID] }, pinned: true, run: [{ from: "13:00", to: "15:00" }, { from: "21:00", to: "23:00" }] }] }
