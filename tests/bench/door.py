@@ -137,7 +137,7 @@ def traffic():
 
 
 def built():
-    build = "cargo bench --locked --profile measured --bench latency --no-run"
+    build = "cargo build --locked --package spot --profile measured"
     subprocess.run(build.split(), cwd=ROOT, check=True)
     return ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "measured/spot"
 

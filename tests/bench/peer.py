@@ -179,7 +179,7 @@ def prepare():
         subprocess.run([str(part) for part in command], cwd=ROOT, stdout=sys.stderr, check=True)
 
     if "SPOT" not in os.environ:
-        run("cargo", "bench", "--locked", "--profile", "measured", "--bench", "latency", "--no-run")
+        run("cargo", "build", "--locked", "--package", "spot", "--profile", "measured")
     if not PYTHON.exists():
         run(sys.executable, "-m", "venv", PYTHON.parents[1])
     run(PYTHON, "-m", "pip", "install", "--quiet", f"proxlb=={PROXLB}")
