@@ -11,10 +11,12 @@
 //! these, for so many days.
 //!
 //! Prints the figures of each home as it ends, and all of them in a last line of JSON. Fails if a
-//! host is started too often.
+//! host is started too often, or if the load was not [`served`].
 
 #[path = "energy/equal_votes.rs"]
 mod equal_votes;
+#[path = "energy/served.rs"]
+mod served;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -22,7 +24,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fastrand::Rng;
-use spot_model::{Here, Mode};
+use spot_model::{Here, Mode, Vmid};
 use spot_policy::text::must_read;
 use spot_service::PolicyUpdate;
 use spot_sim::World;
@@ -106,6 +108,7 @@ struct Figures {
     without_quorum: u64,
     /// How often host2 was woken, by day.
     wakes: BTreeMap<u64, u32>,
+    hours: served::Hours,
 }
 
 #[derive(Default)]
@@ -134,6 +137,7 @@ impl Hooks for Meter {
         }
 
         figures.without_quorum = simulation.world().tally().seconds_without_quorum();
+        figures.hours.observe(&simulation.world(), turn.at);
         figures.last = turn.at;
         lasts
     }
@@ -221,9 +225,11 @@ fn main() {
     println!("{line}");
 }
 
-/// Prints the figures of a home at once, because the whole run takes minutes.
+/// Prints the figures of a home at once, because the whole run takes minutes. Fails if they
+/// were reached by leaving work undone.
 fn shown(home: &str, figures: serde_json::Value) -> serde_json::Value {
     println!("{home}: {figures}");
+    assert_eq!(figures["unserved_hours"], serde_json::json!([]), "{home} did not serve its load");
     figures
 }
 
@@ -243,6 +249,14 @@ fn month(loads: &Loads) -> serde_json::Value {
     let most = figures.wakes.values().max().copied().unwrap_or(0);
     assert!(most <= STARTS_A_DAY, "host2 came on {most} times on one day");
 
+    let unserved = figures.hours.unserved(DAYS * 24, |number, hour| {
+        let on_host1 = std::array::from_fn(|guest| {
+            let is_there = hour.guests_on_host1.contains(&Vmid(101 + guest as u32));
+            if is_there { loads[number][guest] } else { 0 }
+        });
+        hour.guests_down.is_empty() && !fills(&on_host1)
+    });
+
     let on = figures.on_seconds[1];
     let least = least(loads);
     serde_json::json!({
@@ -253,6 +267,7 @@ fn month(loads: &Loads) -> serde_json::Value {
         "hours_if_always_on": DAYS * 24,
         "starts": figures.wakes.values().sum::<u32>(),
         "starts_a_day_at_most": most,
+        "unserved_hours": unserved,
     })
 }
 
@@ -260,7 +275,13 @@ fn month(loads: &Loads) -> serde_json::Value {
 fn nights() -> serde_json::Value {
     let figures = played(NIGHTS_HOME, NIGHTS_POLICY, Vec::new(), MONTH);
     let least = [MONTH, MONTH, DAYS * (12 * HOUR + BOOT_SECONDS)];
+    let unserved = figures.hours.unserved(DAYS * 24, |number, hour| {
+        let is_in_window = (8..20).contains(&(number % 24));
+        hour.guests_down.is_empty() && (hour.hosts_down.is_empty() || !is_in_window)
+    });
+
     serde_json::json!({
+        "unserved_hours": unserved,
         "energy_percent_of_the_least": energy(&figures.on_seconds) * 100 / energy(&least),
         "hours_on": figures.on_seconds[..3].iter().map(|seconds| seconds / HOUR).collect::<Vec<_>>(),
     })

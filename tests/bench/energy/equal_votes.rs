@@ -72,6 +72,10 @@ impl Home {
         let seconds = days * 24 * HOUR;
         let figures = played(&self.world(&work), &self.policy(&work), work.leases, seconds);
 
+        let unserved = figures.hours.unserved(days * 24, |number, hour| {
+            hour.hosts_down.iter().all(|host| !work.needed[*host][number])
+        });
+
         let on = &figures.on_seconds[..self.watts.len()];
         let energy = |on: &[u64]| -> u64 {
             on.iter()
@@ -85,6 +89,7 @@ impl Home {
             "hours_on": hours(on),
             "least_hours": hours(&least),
             "seconds_without_quorum": figures.without_quorum,
+            "unserved_hours": unserved,
         })
     }
 
