@@ -12,6 +12,7 @@ use crate::diary::{Cause, Subject, Use, Warning, host_named};
 use crate::exceptions::{
     COMMAND_COMES_FIRST, DOWN_WITH_ITS_HOST, ON_FOR_SAFETY, SHUT_DOWN_BY_OWNER,
 };
+use crate::hibernation::DESKTOP;
 use crate::home::{Host, Shape, list};
 use crate::house::{House, Taken, written};
 use crate::periods::{NEVER, hours, minutes};
@@ -101,6 +102,11 @@ pub async fn shut_down(house: &House, host: Host, hands: Taken<'_>) {
         house.home.movers.iter().filter(is_there).map(|guest| Subject::Guest(*guest)).collect();
     let _missed: Vec<_> =
         stranded.iter().map(|guest| house.trouble(Cause::Harmless, *guest)).collect();
+    // A warning that the desktop cannot start without its disk is true.
+    let serves_desktop =
+        house.home.desktop.is_some_and(|desktop| desktop.storage_host == Some(host));
+    let _without_disk =
+        serves_desktop.then(|| house.trouble(Cause::Harmless, Subject::Guest(DESKTOP)));
 
     house.happen(json!({ "press": host }));
     house.skip_window(host);
