@@ -6,6 +6,9 @@ use spot_model::{HostName, Hours, Vmid};
 use crate::ledger::{OnCause, Sending};
 
 pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
+    if cause.sentence.starts_with(&format!("{host} stays on")) {
+        return cause.sentence.clone();
+    }
     format!("{host} is on: {}", cause.sentence)
 }
 
