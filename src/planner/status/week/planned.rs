@@ -183,7 +183,9 @@ impl<'p> Outlook<'p> {
 
         let courses: Vec<_> =
             self.variants.iter().map(|variant| self.periods_in(variant, host, &subject)).collect();
-        HostHours { host: host.name.clone(), periods: claims::merged(&courses) }
+        let mut periods = claims::merged(&courses);
+        uncertain::add_min_on_after_votes(&mut periods, subject.outlook, self.end());
+        HostHours { host: host.name.clone(), periods }
     }
 
     fn subject<'a>(&'a self, host: &'a HostName) -> Option<Subject<'a>> {
@@ -234,7 +236,7 @@ impl<'p> Outlook<'p> {
             }
             Ending::Late => {
                 claims.extend(uncertain::overruns(outlook, &claims, &self.times));
-                let overrun = terms.overrun.map(|overrun| overrun.at_most).unwrap_or_default();
+                let overrun = outlook.overrun_if(ending);
                 let whole = self.times.end.duration_since(self.times.start).unsigned_abs();
                 let shown = terms.min_on.max(terms.hooks_after_boot) + overrun.min(whole);
                 MinOn { shown, reaches: shown + BOOT_VARIES_BY }
@@ -271,7 +273,7 @@ impl<'p> Outlook<'p> {
         }
 
         if let Some(end) = outlook.end_of_min_on {
-            let sentence = "its `min_on` keeps it on";
+            let sentence = uncertain::KEPT_BY_MIN_ON;
             claims.push(OnClaim::new(
                 self.times.start..end,
                 OnKind::Blocked,
@@ -323,8 +325,9 @@ impl<'p> Outlook<'p> {
             && own.at(now).next().is_none()
             && !voters.iter().any(|(voter, from, _)| voter == host && *from == now);
         // A stand-in gets none if its own reasons have only just ended, which is not known here.
-        let may_leave_at_once =
-            self.votes.is_stand_in(host) && own.assumption.ending == Ending::Early;
+        let is_postponed = self.votes.hosts.get(host).is_some_and(|outlook| outlook.is_postponed);
+        let may_leave_at_once = (self.votes.is_stand_in(host) || is_postponed)
+            && own.assumption.ending == Ending::Early;
         if is_relieved && !may_leave_at_once { notice_after_vote(own, now) } else { None }
     }
 
@@ -346,13 +349,17 @@ impl<'p> Outlook<'p> {
         }
 
         // The host gets no further notice if its own reasons to be on have only just ended.
+        // Those of the present voter may have ended a moment ago.
+        let may_have_just_ended = own.assumption.ending == Ending::Early
+            && self.votes.present_voters().any(|voter| voter == host);
         let direct_end = own
             .periods
             .iter()
             .filter(|period| period.wakes != Wakes::Never && period.times.start <= vote_end)
             .map(|period| period.times.end)
+            .chain(may_have_just_ended.then_some(self.times.start))
             .max();
-        direct_end.is_some_and(|end| end < vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
+        direct_end.is_some_and(|end| end <= vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
     }
 
     /// The times in which `server` is on because another host that needs its storage or one of its
@@ -409,6 +416,6 @@ impl<'p> Outlook<'p> {
 fn notice_after_vote(own: &OwnHours<'_>, ended: Timestamp) -> Option<OnClaim> {
     let sentence = phrase!(REASONS, "vote_passed");
     let notice = ended..ended + NOTICE_BEFORE_SLEEP;
-    (!own.is_paused_at(ended))
+    own.gets_notice_at(ended)
         .then(|| OnClaim::new(notice, OnKind::Switching, &sentence, Wakes::Never))
 }

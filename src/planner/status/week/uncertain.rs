@@ -11,15 +11,18 @@ use spot_model::{BackupRun, BackupStage, HostName};
 use spot_policy::calendar::Opening;
 use spot_policy::{BusyWhen, ForBackups, Policy, Rule, Serves, stretches};
 
+use super::WeekPeriod;
 use super::claims::OnClaim;
-use crate::ledger::{OnKind, SHORTEST_SLEEP};
+use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind, SHORTEST_SLEEP};
 use crate::plan::outlook::settings::{ScheduleTerms, WindowCertainty};
 use crate::plan::outlook::{ForeseenStay, HostOutlook, StaySource, Trust};
-use crate::plan::own_hours::{Wakes, own_reasons};
+use crate::plan::own_hours::{Wakes, own_reasons, without};
 use crate::plan::{SHORTEST_VOTE_TURN, SleepVerdict};
 use crate::reasons::upkeep::wake_for_next_renewal;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{BlockView, HostView, Published, StateCode, Status};
+
+pub(super) const KEPT_BY_MIN_ON: &str = "its `min_on` keeps it on";
 
 const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
 /// PVE's timers for scrubs and renewals have done their work this long after midnight.
@@ -211,6 +214,37 @@ pub(super) fn overruns(
             OnClaim::new(due..until, OnKind::Blocked, overrun.sentence, Wakes::Never)
         })
         .collect()
+}
+
+/// A host may be woken at any moment of an uncertain turn with the vote, and then stays on for its
+/// `min_on`. This adds those times up to `end`, where they are longer than the usual notice.
+pub(super) fn add_min_on_after_votes(
+    periods: &mut Vec<WeekPeriod>,
+    outlook: &HostOutlook,
+    end: Timestamp,
+) {
+    let min_on = outlook.terms.min_on;
+    if min_on <= NOTICE_BEFORE_SLEEP {
+        return;
+    }
+
+    let latest_wakes: Vec<_> = periods
+        .iter()
+        .filter(|period| period.open && period.kind == OnKind::Vote)
+        .map(|period| period.until)
+        .collect();
+    for woken in latest_wakes {
+        let on: Vec<_> = periods.iter().map(|period| period.from..period.until).collect();
+        let gaps = without(woken..end.min(woken + min_on), &on);
+        periods.extend(gaps.into_iter().map(|gap| WeekPeriod {
+            from: gap.start,
+            until: gap.end,
+            kind: OnKind::Blocked,
+            sentence: KEPT_BY_MIN_ON.to_owned(),
+            open: true,
+        }));
+    }
+    periods.sort_by_key(|period| period.from);
 }
 
 fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {

@@ -32,6 +32,19 @@ const COMMANDS: &[(&str, &str)] = &[
     ("freeze", "{ freeze: host2 }"),
 ];
 
+/// These pairs depend on fine points of the turns with the vote, so CI's sample always has them.
+const DELICATE: &[&str] = &[
+    "votes1+host2.hooks+host2.min_off",
+    "votes1+host2.idle+host2.when",
+    "votes1+host2.min_on+host3.cheapest",
+    "votes1+host2.quiet+host3.watts",
+    "votes1+host2.starts_a_day+host3.cheapest",
+    "votes1+host2.watts+host3.run",
+    "votes1+host3.min_on+host3.run",
+    "votes1+host3.run+host3.watts",
+    "votes1+host3.upkeep+host3.watts",
+];
+
 type NamedHome = (String, Value);
 
 pub fn of_keys(threads: usize) -> Result<(), Failed> {
@@ -115,7 +128,14 @@ fn check(pairs: &str, mut homes: Vec<NamedHome>, threads: usize) -> Result<(), F
     }
     // With a prime number, the sample does not keep hitting the same key.
     let every = sample::size("SPOT_PAIRS_EVERY", 997, 41).max(1);
-    let homes: Vec<_> = homes.into_iter().step_by(every as usize).collect();
+    let homes: Vec<_> = homes
+        .into_iter()
+        .zip(0..)
+        .filter(|((name, _), position)| {
+            position % every == 0 || (sample::is_full() && DELICATE.contains(&name.as_str()))
+        })
+        .map(|(home, _)| home)
+        .collect();
 
     let check_one = |number: u64| {
         let (name, story) = &homes[number as usize];

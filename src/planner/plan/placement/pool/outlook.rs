@@ -84,6 +84,8 @@ pub struct HostOutlook {
     pub obstacle: Option<(OnKind, String)>,
     /// Until when `min_on` keeps it on after its present boot.
     pub end_of_min_on: Option<Timestamp>,
+    /// Its sleep is due already, and has only waited for a guest. It then gets no further notice.
+    pub is_postponed: bool,
     /// Its sleep would wait for a backup that runs now.
     pub has_running_backup: bool,
     /// The times in which its sleep would wait for a backup to start.
@@ -232,6 +234,7 @@ impl HostOutlook {
         HostOutlook {
             obstacle: obstacle(ctx, host),
             end_of_min_on: foreseen_end_of_min_on(ctx, host, settings, desired),
+            is_postponed: ctx.ledger.uses.postponed.contains_key(host),
             has_running_backup: is_on
                 && !settings.uninhibited.contains(&Inhibitor::Backups)
                 && is_backup_running(ctx, host),
@@ -348,6 +351,14 @@ impl HostOutlook {
             // The next boot and shutdown may be faster than those so far.
             Ending::Early => self.terms.min_off.max(SHORTEST_SLEEP),
             Ending::Late => self.shortest_sleep + self.drain_time,
+        }
+    }
+
+    /// By how much hooks and checks delay each power-off.
+    pub fn overrun_if(&self, ending: Ending) -> Duration {
+        match (ending, self.terms.overrun) {
+            (Ending::Late, Some(overrun)) => overrun.at_most,
+            (Ending::Late, None) | (Ending::Early, _) => Duration::ZERO,
         }
     }
 

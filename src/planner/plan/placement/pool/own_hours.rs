@@ -106,6 +106,10 @@ impl OwnReason<'_> {
         matches!(self, OwnReason::Window { .. })
     }
 
+    pub fn has_unknown_end(self) -> bool {
+        matches!(self, OwnReason::Stay(stay) if stay.earliest_end < stay.latest_end)
+    }
+
     /// Its times as the policy or a command states them. They are empty if no end is stated.
     pub fn stated_times(self) -> Range<Timestamp> {
         match self {
@@ -167,8 +171,15 @@ impl<'a> OwnHours<'a> {
         &self.periods[self.periods.partition_point(|period| period.times.start <= at)..]
     }
 
-    pub fn is_paused_at(&self, at: Timestamp) -> bool {
-        self.pauses.iter().any(|pause| pause.contains(&at))
+    /// Whether the host stays on for the notice if its vote ends `at` that time. In a pause it does
+    /// not, unless a signal has ended that pause.
+    pub fn gets_notice_at(&self, at: Timestamp) -> bool {
+        self.pauses.iter().filter(|pause| pause.contains(&at)).all(|pause| {
+            self.after(pause.start)
+                .iter()
+                .take_while(|period| period.times.start <= at)
+                .any(|period| period.reason.source() == StaySource::Demand)
+        })
     }
 
     /// Adds the parts of a reason that no pause covers. If it begins on time, the time before it

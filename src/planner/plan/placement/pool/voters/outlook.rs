@@ -103,6 +103,23 @@ struct Interval<'a> {
     limits: Vec<WakeLimits>,
 }
 
+impl Interval<'_> {
+    /// A voter that is relieved for an unknown time may need one more start, to take the vote back
+    /// before the next turn.
+    fn count_possible_returns(&mut self, states: &[CandidateState<'_>]) {
+        let votes = |state: &CandidateState<'_>| self.voters.contains(&state.host);
+        if !states.iter().any(|state| votes(state) && state.may_begin_uncertain_turn()) {
+            return;
+        }
+
+        for (state, limits) in states.iter().zip(&mut self.limits) {
+            if state.was_voter && !votes(state) && state.hours.assumption.is_hindered {
+                limits.count_start(state.policy, state.at);
+            }
+        }
+    }
+}
+
 /// A candidate in one interval, with the facts by which `vote_cost` decides.
 struct DescribedCandidate<'v, 's> {
     voter: &'v FutureVoter,
@@ -376,7 +393,11 @@ impl VoteOutlook {
         let present = Interval {
             voters: self.present_voters().collect(),
             on_for_vote: self.present_voters().collect(),
-            limits: self.candidates.iter().map(|voter| voter.limits).collect(),
+            limits: self
+                .candidates
+                .iter()
+                .map(|voter| self.present_limits(voter, course))
+                .collect(),
             on: self
                 .hosts
                 .iter()
@@ -399,6 +420,21 @@ impl VoteOutlook {
         })
         .take(EDGES_AT_MOST)
         .collect()
+    }
+
+    /// The limits of `voter` now, with the time for which `min_on` and hooks still keep it on.
+    fn present_limits(&self, voter: &FutureVoter, course: Course) -> WakeLimits {
+        let outlook = &self.hosts[&voter.host];
+        let mut limits = voter.limits;
+        if let Some(end) = outlook.end_of_min_on {
+            limits.stay_on_until(end);
+        }
+
+        let overrun = outlook.overrun_if(self.assumption(course, &voter.host).ending);
+        if outlook.is_on && !overrun.is_zero() {
+            limits.stay_on_until(self.now.checked_add(overrun).unwrap_or(Timestamp::MAX));
+        }
+        limits
     }
 
     /// The interval that begins `at` that time, and follows the one `before`.
@@ -477,6 +513,7 @@ impl VoteOutlook {
                 .iter()
                 .map(|state| state.limits_after(until, interval.on_for_vote.contains(&state.host)))
                 .collect();
+            interval.count_possible_returns(&states);
         }
         interval
     }
@@ -557,7 +594,8 @@ fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
     let mut returned_votes = 0;
     let mut expensive_voters = Vec::new();
     for DescribedCandidate { voter, state, ready } in cheapest_first.iter_mut().rev() {
-        let is_back = state.was_on && !state.was_voter && !state.was_relieved;
+        let is_on = state.was_on || state.is_on_for_upkeep();
+        let is_back = is_on && !state.was_voter && !state.was_relieved;
         if ready.is_usual_voter && is_back && !state.is_paused() {
             returned_votes += voter.votes;
         } else if !ready.is_usual_voter && state.was_voter {

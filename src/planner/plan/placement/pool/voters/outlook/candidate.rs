@@ -114,6 +114,13 @@ impl CandidateState<'_> {
         self.reasons().next().is_some()
     }
 
+    /// Upkeep earns no turn with the vote, but a usual voter that is on for it takes its vote back.
+    pub fn is_on_for_upkeep(&self) -> bool {
+        self.reasons().any(|period| {
+            period.trust == Trust::Ignored && period.reason.source() == StaySource::Demand
+        })
+    }
+
     /// Whether it would be on for a reason of its own. A voter's wait for a window counts as time
     /// with the vote, unless it was woken for that window.
     pub fn is_in_own_stay(&self) -> bool {
@@ -138,9 +145,16 @@ impl CandidateState<'_> {
                 limits.count_start(self.policy, self.at);
             }
         }
-        let gets_notice = is_on_for_vote && !self.hours.is_paused_at(until);
-        limits.stay_on_until(if gets_notice { until + NOTICE_BEFORE_SLEEP } else { until });
+        let gets_notice = is_on_for_vote && self.hours.gets_notice_at(until);
+        let due = if gets_notice { until + NOTICE_BEFORE_SLEEP } else { until };
+        let overrun = self.outlook.overrun_if(self.hours.assumption.ending);
+        limits.stay_on_until(due.checked_add(overrun).unwrap_or(Timestamp::MAX));
         limits
+    }
+
+    /// Whether a turn that it begins now may end at any time.
+    pub fn may_begin_uncertain_turn(&self) -> bool {
+        !self.was_voter && self.reasons().any(|period| period.reason.has_unknown_end())
     }
 
     /// Whether it may have the vote all the time, because other hosts would keep it on anyway.
@@ -152,11 +166,8 @@ impl CandidateState<'_> {
 
     /// The facts by which [`vote_cost`] will decide.
     pub fn describe(&self, is_usual_voter: bool) -> ReadyHost {
-        let stay = self
-            .reasons()
-            .map(|period| self.expected_stay(period.reason_ends, period.trust))
-            .max()
-            .unwrap_or_default();
+        let stay =
+            self.reasons().map(|period| self.expected_stay(period)).max().unwrap_or_default();
 
         // As in `stays_indefinitely`, an obstacle does not count while a person may switch the host
         // off at any moment.
@@ -185,11 +196,15 @@ impl CandidateState<'_> {
         }
     }
 
-    /// How a reason that lasts until `end` counts for the vote.
-    fn expected_stay(&self, end: Timestamp, trust: Trust) -> ExpectedStay {
+    /// How a reason counts for the vote.
+    fn expected_stay(&self, period: &OwnPeriod<'_>) -> ExpectedStay {
         // A host is woken a little before its window or lease begins, so one of exactly two hours
-        // is enough to get the vote. A host that has the vote already needs more than two hours.
-        let decided_at = if self.was_voter {
+        // is enough to get the vote. It needs more if it has the vote already, or if quiet hours or
+        // a pause have delayed its wake.
+        let is_woken_late = !self.is_up()
+            && period.reason.is_window()
+            && period.reason.stated_times().start < self.at;
+        let decided_at = if self.was_voter || is_woken_late {
             self.at + Duration::from_secs(1)
         } else if self.was_on && self.is_handover_early {
             self.at - SHORTEST_HANDOVER
@@ -197,8 +212,8 @@ impl CandidateState<'_> {
             self.at
         };
         let two_hours_later = decided_at + SHORTEST_VOTE_TURN;
-        match trust {
-            Trust::From(from) if from <= self.at && two_hours_later <= end => {
+        match period.trust {
+            Trust::From(from) if from <= self.at && two_hours_later <= period.reason_ends => {
                 ExpectedStay::TwoHoursOrMore
             }
             Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
