@@ -19,12 +19,24 @@ pub(super) struct OnClaim {
 }
 
 /// How long a host stays on after each wake.
-#[derive(Clone, Copy)]
 pub(super) struct MinOn {
     pub shown: Duration,
     /// A claim that begins within this time after the wake finds the host still on. This differs
     /// from the shown time, because `min_on` counts from the boot.
     pub reaches: Duration,
+    /// The times in which the host may be on for something that is not among the claims.
+    pub possible_stays: Vec<Range<Timestamp>>,
+}
+
+impl MinOn {
+    /// The earliest boot of a host that is needed `at` that time.
+    fn counts_from(&self, at: Timestamp) -> Timestamp {
+        self.possible_stays
+            .iter()
+            .filter(|stay| at <= stay.end.max(stay.start + self.shown))
+            .map(|stay| stay.start)
+            .fold(at, Ord::min)
+    }
 }
 
 impl From<&OwnPeriod<'_>> for OnClaim {
@@ -89,7 +101,7 @@ pub(super) fn periods(
 
         // The plan knows the `min_on` of a host that is woken now.
         if !is_on && within.start < from && from < until {
-            woken = Some(from);
+            woken = Some(min_on.counts_from(from));
         }
         is_on = from < until;
         if is_on && let Some(first) = present.iter().min_by_key(|claim| claim.kind) {

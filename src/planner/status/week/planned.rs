@@ -231,15 +231,17 @@ impl<'p> Outlook<'p> {
     ) -> Vec<WeekPeriod> {
         let terms = &outlook.terms;
         let min_on = match ending {
-            Ending::Early => {
-                MinOn { shown: terms.min_on, reaches: terms.min_on.saturating_sub(BOOT_VARIES_BY) }
-            }
+            Ending::Early => MinOn {
+                shown: terms.min_on,
+                reaches: terms.min_on.saturating_sub(BOOT_VARIES_BY),
+                possible_stays: uncertain::possible_demand(outlook),
+            },
             Ending::Late => {
                 claims.extend(uncertain::overruns(outlook, &claims, &self.times));
                 let overrun = outlook.overrun_if(ending);
                 let whole = self.times.end.duration_since(self.times.start).unsigned_abs();
                 let shown = terms.min_on.max(terms.hooks_after_boot) + overrun.min(whole);
-                MinOn { shown, reaches: shown + BOOT_VARIES_BY }
+                MinOn { shown, reaches: shown + BOOT_VARIES_BY, possible_stays: Vec::new() }
             }
         };
 
