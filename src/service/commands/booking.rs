@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{Text, exactly, list, text};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::ledger::{Entry, Lease, OffBooking};
+use spot_planner::ledger::{Entry, Lease, OffBooking, Wants};
 use spot_planner::reasons::pause::down_or_idle;
 use spot_planner::reasons::sender;
 use spot_planner::status::{BookingView, settled_end};
@@ -134,9 +134,12 @@ impl CommandContext<'_> {
 
         let state = new.state();
         let length = exactly(until.duration_since(*from).unsigned_abs());
-        let sentence = format!(
+        let mut sentence = format!(
             "this books {switched} to be {state} from {from:.0} until {until:.0} ({length})"
         );
+        if new.wants == Wants::On && self.ledger.host(switched).drained().is_some() {
+            sentence += ", but does not wake it while it is drained";
+        }
         let mut accepted = Accepted::saying(sentence.into());
 
         for Booking { view: earlier, ending } in same_kind {

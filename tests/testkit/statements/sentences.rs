@@ -38,7 +38,7 @@ pub(super) fn read(sentence: &str, hosts: &[&HostName]) -> Vec<StatedTime> {
     if sentence.contains(" will be on for ") {
         phrases.push((" until ", Switch::Off));
     }
-    if sentence.starts_with("this books ") {
+    if sentence.starts_with("this books ") && !sentence.contains("but does not wake it") {
         phrases.push((" to be on from ", Switch::Booked));
     }
 

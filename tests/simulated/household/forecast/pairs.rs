@@ -32,8 +32,9 @@ const COMMANDS: &[(&str, &str)] = &[
     ("freeze", "{ freeze: host2 }"),
 ];
 
-/// These pairs depend on fine points of the turns with the vote, so CI's sample always has them.
+/// These pairs depend on fine points of the forecast, so CI's sample always has them.
 const DELICATE: &[&str] = &[
+    "at12+drain+book_on",
     "votes1+host2.hooks+host2.min_off",
     "votes1+host2.idle+host2.when",
     "votes1+host2.min_on+host3.cheapest",
