@@ -251,7 +251,17 @@ fn of<'a>(
 
 #[test]
 fn every_plan_is_valid_and_explains_every_omission() {
-    for seed in 0..4000 {
+    check_plans(0..200);
+}
+
+#[test]
+#[ignore = "slow; tests/run unit runs it"]
+fn every_plan_is_valid_on_many_more_seeds() {
+    check_plans(200..4000);
+}
+
+fn check_plans(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
         let mut rng = Rng::with_seed(seed);
         let policy = policy(&mut rng);
         let seen = observation(&mut rng);

@@ -124,12 +124,22 @@ fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
 
 #[test]
 fn the_best_assignment_is_found_if_one_exists() {
+    compare_with_all_assignments(300);
+}
+
+#[test]
+#[ignore = "slow; tests/run unit runs it"]
+fn the_best_assignment_is_found_on_many_more_seeds() {
+    compare_with_all_assignments(3000);
+}
+
+fn compare_with_all_assignments(seeds: u64) {
     let mut possible = 0;
     let mut impossible = 0;
     let mut ours = 0.0;
     let mut least = 0.0;
 
-    for seed in 0..3000 {
+    for seed in 0..seeds {
         let mut rng = Rng::with_seed(seed);
         let (capacities, workloads) = drawn(&mut rng);
         match (assign(&capacities, &workloads), best_of_all(&capacities, &workloads)) {
@@ -149,7 +159,10 @@ fn the_best_assignment_is_found_if_one_exists() {
         }
     }
 
-    assert!(possible > 1000 && impossible > 300, "{possible} possible, {impossible} not");
+    assert!(
+        possible > seeds / 3 && impossible > seeds / 10,
+        "{possible} possible, {impossible} not"
+    );
     assert!(ours <= 1.1 * least, "{ours} bytes moved where {least} would do");
 }
 
