@@ -17,6 +17,17 @@ fn keeping_a_host_on_for_longer() {
 }
 
 #[test]
+fn keeping_a_host_on_promises_no_power_off_in_a_dry_run() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nsettings: { mode: dry-run }\nhosts: [{ name: host2, state: on }]\n\
+         begins: Mon 18:00\nends: Mon 22:00",
+    );
+    scene.at("Mon 18:30", "host2 is in its window, and spot only watches");
+    confirmation(&mut scene, "/ask/up/host2");
+    scene.matches("keep-on-dry-run");
+}
+
+#[test]
 fn a_time_of_day_is_enough_for_an_end() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00");
     scene.at("Mon 18:30", "anna types the end without its day, and then makes mistakes");
