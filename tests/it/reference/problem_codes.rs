@@ -10,9 +10,15 @@ This page is generated from the program. The codes appear in `spot status --json
 A problem is reported once it has lasted for its delay. [Problems](problems.md) explains the conditions.
 ";
 
-/// The codes whose message the service composes, or takes whole from their cause.
-const DESCRIBED: [(BlockCode, &str); 10] = [
+/// The codes whose message the service composes, or whose main message says too little alone.
+const DESCRIBED: [(BlockCode, &str); 15] = [
     (BlockCode::Evidence, "the votes that corosync counts cannot be read or trusted"),
+    (
+        BlockCode::GuestLeftPaused,
+        "a VM is paused after its migration, or did not resume from hibernation",
+    ),
+    (BlockCode::GuestNeeded, "a guest keeps HOST on, because something else needs it"),
+    (BlockCode::GuestWaits, "a guest should run, but does not"),
     (BlockCode::HostLost, "HOST has left the cluster without a shutdown"),
     (BlockCode::NeverTogether, "the votes do not let all hosts that may sleep be off together"),
     (BlockCode::NoQuorum, "the cluster has lost its quorum"),
@@ -21,7 +27,9 @@ const DESCRIBED: [(BlockCode, &str); 10] = [
     (BlockCode::PolicyRefused, "the policy has an error, so the last valid one stays in force"),
     (BlockCode::PolicyUnreached, "the policy cannot be fetched, so the last one stays in force"),
     (BlockCode::Rescue, "HOST is woken because the cluster is short of votes"),
+    (BlockCode::RunsWithout, "a guest runs without one that it needs"),
     (BlockCode::Trouble, "spot switches nothing, for example because it cannot write its journal"),
+    (BlockCode::Unseen, "spot cannot read part of the cluster, so nothing is moved or powered off"),
 ];
 
 pub fn page() -> String {
