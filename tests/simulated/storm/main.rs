@@ -247,7 +247,13 @@ fn survives(seed: u64, figures: &Mutex<Figures>) -> Result<(), Failed> {
 
     let Some((how, sentence)) = failing else { return Ok(()) };
     let same = |rows: &[Row]| pass(&drawn, rows).failing.is_some_and(|(again, _)| again == how);
-    let rows = cut::shortest(&drawn.rows, same);
+    // Cutting can take many minutes, so the failure is shown first.
+    eprintln!("seed {seed}: {sentence}");
+    let rows = if sample::is_set("SPOT_STORM_UNCUT") {
+        drawn.rows.clone()
+    } else {
+        cut::shortest(&drawn.rows, same)
+    };
 
     let shown = pass(&drawn, &rows);
     let log = shown.played.map(|played| played.log()).unwrap_or_default();
