@@ -310,7 +310,14 @@ impl<'p> Outlook<'p> {
             }
 
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
-            claims.extend(notice_after_vote(own, times.end));
+            // A stand-in that still has a reason of its own goes off when that ends.
+            let has_own_end = self.votes.is_stand_in(host)
+                && own
+                    .at(times.end - Duration::from_secs(1))
+                    .any(|period| period.wakes != Wakes::Never);
+            if !has_own_end {
+                claims.extend(notice_after_vote(own, times.end));
+            }
         }
         claims
     }
@@ -361,7 +368,7 @@ impl<'p> Outlook<'p> {
             .map(|period| period.times.end)
             .chain(may_have_just_ended.then_some(self.times.start))
             .max();
-        direct_end.is_some_and(|end| end <= vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
+        direct_end.is_some_and(|end| end < vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
     }
 
     /// The times in which `server` is on because another host that needs its storage or one of its

@@ -426,12 +426,16 @@ impl VoteOutlook {
     fn present_limits(&self, voter: &FutureVoter, course: Course) -> WakeLimits {
         let outlook = &self.hosts[&voter.host];
         let mut limits = voter.limits;
+        if !outlook.is_on {
+            return limits;
+        }
+
         if let Some(end) = outlook.end_of_min_on {
             limits.stay_on_until(end);
         }
 
         let overrun = outlook.overrun_if(self.assumption(course, &voter.host).ending);
-        if outlook.is_on && !overrun.is_zero() {
+        if !overrun.is_zero() {
             limits.stay_on_until(self.now.checked_add(overrun).unwrap_or(Timestamp::MAX));
         }
         limits
