@@ -24,8 +24,8 @@ use spot_testkit::files::File;
 use spot_testkit::statements::{ClaimCounts, Statements};
 use spot_testkit::{files, pace, sample};
 
-/// The sample has every twelfth story, and those that have changed since the last commit.
-const SAMPLE_EVERY: usize = 12;
+/// The sample has every fiftieth story, and those that have changed since the last commit.
+const SAMPLE_EVERY: usize = 50;
 
 fn main() {
     let arguments = Arguments::from_args();

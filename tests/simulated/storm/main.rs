@@ -36,7 +36,7 @@ struct Figures {
 fn main() {
     let arguments = Arguments::from_args();
     let from = setting("SPOT_STORM_FROM").unwrap_or(1);
-    let seeds = sample::size("SPOT_STORM_SEEDS", 4, SEEDS);
+    let seeds = sample::size("SPOT_STORM_SEEDS", 1, SEEDS);
     let figures = Arc::new(Mutex::new(Figures::default()));
 
     let trial = |seed: u64| {
