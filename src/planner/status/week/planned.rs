@@ -171,7 +171,7 @@ impl<'p> Outlook<'p> {
         let voters = self.votes.periods(self.policy, start, end, Ending::Early);
         let mut claims: Vec<_> = own.periods.iter().map(OnClaim::from).collect();
         claims.extend(self.vote_claims(host, &own, &voters));
-        let periods = self.periods(host, &outlook, Ending::Early, claims);
+        let periods = self.periods(host, &outlook, Assumption::AS_PLANNED, claims);
         HostHours { host: host.clone(), periods }
     }
 
@@ -219,26 +219,30 @@ impl<'p> Outlook<'p> {
         }
 
         let claims = self.direct_claims(variant, subject).into_iter().chain(claims).collect();
-        self.periods(host, outlook, assumption.ending, claims)
+        self.periods(host, outlook, assumption, claims)
     }
 
     fn periods(
         &self,
         host: &HostName,
         outlook: &HostOutlook,
-        ending: Ending,
+        assumption: Assumption,
         mut claims: Vec<OnClaim>,
     ) -> Vec<WeekPeriod> {
         let terms = &outlook.terms;
-        let min_on = match ending {
+        let min_on = match assumption.ending {
             Ending::Early => MinOn {
                 shown: terms.min_on,
                 reaches: terms.min_on.saturating_sub(BOOT_VARIES_BY),
-                possible_stays: uncertain::possible_demand(outlook),
+                possible_stays: if assumption.is_hindered {
+                    outlook.possible_demand().collect()
+                } else {
+                    Vec::new()
+                },
             },
             Ending::Late => {
                 claims.extend(uncertain::overruns(outlook, &claims, &self.times));
-                let overrun = outlook.overrun_if(ending);
+                let overrun = outlook.overrun_if(assumption.ending);
                 let whole = self.times.end.duration_since(self.times.start).unsigned_abs();
                 let shown = terms.min_on.max(terms.hooks_after_boot) + overrun.min(whole);
                 MinOn { shown, reaches: shown + BOOT_VARIES_BY, possible_stays: Vec::new() }
@@ -394,7 +398,7 @@ impl<'p> Outlook<'p> {
 
             let sentence = format!("{host} needs its storage or one of its guests");
             let periods =
-                self.periods(host, outlook, of_user.ending, self.direct_claims(variant, &subject));
+                self.periods(host, outlook, of_user, self.direct_claims(variant, &subject));
             for (from, until) in (HostHours { host: host.clone(), periods }).spans() {
                 // A wake of the user is new demand, which takes priority over a plain `spot down`.
                 let pauses: Vec<_> = if outlook.is_on && from == self.times.start {

@@ -216,16 +216,6 @@ pub(super) fn overruns(
         .collect()
 }
 
-/// The times in which a host may be on for a signal or for upkeep.
-pub(super) fn possible_demand(outlook: &HostOutlook) -> Vec<Range<Timestamp>> {
-    outlook
-        .stays
-        .iter()
-        .filter(|stay| stay.source == StaySource::Demand)
-        .map(|stay| stay.from..stay.latest_end)
-        .collect()
-}
-
 /// A host may be woken at any moment of an uncertain turn with the vote, and then stays on for its
 /// `min_on`. This adds those times up to `end`, where they are longer than the usual notice.
 pub(super) fn add_min_on_after_votes(

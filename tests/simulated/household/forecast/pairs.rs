@@ -42,6 +42,7 @@ const DELICATE: &[&str] = &[
     "votes1+host2.starts_a_day+host3.cheapest",
     "votes1+host2.watts+host3.run",
     "votes1+host3.min_on+host3.run",
+    "votes1+host3.min_on+host3.upkeep",
     "votes1+host3.run+host3.watts",
     "votes1+host3.upkeep+host3.watts",
 ];

@@ -354,6 +354,14 @@ impl HostOutlook {
         }
     }
 
+    /// The times in which it may be on for a signal or for upkeep.
+    pub fn possible_demand(&self) -> impl Iterator<Item = Range<Timestamp>> {
+        self.stays
+            .iter()
+            .filter(|stay| stay.source == StaySource::Demand)
+            .map(|stay| stay.from..stay.latest_end)
+    }
+
     /// By how much hooks and checks delay each power-off.
     pub fn overrun_if(&self, ending: Ending) -> Duration {
         match (ending, self.terms.overrun) {
