@@ -337,8 +337,8 @@ impl<'p> Outlook<'p> {
         let is_relieved = self.votes.present_voters().any(|voter| voter == host)
             && own.at(now).next().is_none()
             && !voters.iter().any(|(voter, from, _)| voter == host && *from == now);
-        // A stand-in gets none if its own reasons have only just ended, which is not known here.
         let is_postponed = self.votes.hosts.get(host).is_some_and(|outlook| outlook.is_postponed);
+        // A stand-in gets none if its own reasons have only just ended, which is not known here.
         let may_leave_at_once = (self.votes.is_stand_in(host) || is_postponed)
             && own.assumption.ending == Ending::Early;
         if is_relieved && !may_leave_at_once { notice_after_vote(own, now) } else { None }

@@ -268,7 +268,8 @@ impl VoteOutlook {
         let [fewest, most] = [Assumption::FEWEST_HOURS, Assumption::MOST_HOURS];
         let mut courses = vec![Course::for_all(fewest), Course::for_all(most)];
         if self.open_votes == 0 {
-            // Both let such demand wake a host early. Without it, `min_on` ends later.
+            // In both courses, a signal or upkeep wakes a host early. If that wake does not come,
+            // its `min_on` ends later.
             if self.hosts.values().any(|host| host.possible_demand().next().is_some()) {
                 courses.push(Course::AS_PLANNED);
             }
