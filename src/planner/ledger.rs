@@ -78,7 +78,6 @@ pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, Postponement, ScriptRun, Sending, StopCause, Wants};
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
-pub use going_off::PowerOffProgress;
 pub use guest::{
     BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RunOrigin, StopRequest,
 };

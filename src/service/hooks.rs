@@ -78,7 +78,7 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
     for (host, record) in &ledger.hosts {
         let hooks = &record.hooks;
         let awaits_retry = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
-        let is_left_alone = record.is_frozen() || ledger.power_off_progress(host).is_requested();
+        let is_left_alone = record.is_frozen() || ledger.is_powering_off(host);
         if let Some(hook) = hooks.due.first()
             && hooks.running.is_none()
             && !awaits_retry
@@ -103,8 +103,7 @@ pub(super) fn follow_power_offs(
 ) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, record) in &ledger.hosts {
-        let sleeps = plan.transitions.sleeping.contains(host)
-            || ledger.power_off_progress(host).is_requested();
+        let sleeps = plan.transitions.sleeping.contains(host) || ledger.is_powering_off(host);
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
             entries.push(after_on_due(policy, ledger, host, DueAfter::AbandonedSleep));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {

@@ -131,7 +131,7 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
         "an outage has begun that overrides requests".to_owned()
     } else if let Some(obstacle) = sender::against_test(facts, host)
         && ways::test_wants_it_off(facts, host)
-        && !facts.ledger.power_off_progress(host).is_requested()
+        && !facts.ledger.is_powering_off(host)
     {
         // Otherwise the host would go off whenever the cause is fixed, perhaps hours later.
         obstacle.sentence

@@ -30,8 +30,8 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     };
 
     let record = ledger.host(&host);
-    let is_shutting_down = ledger.power_off_progress(&host).is_requested()
-        || ledger.shows_shutdown(&host, &seen.tasks, seen.at.civil);
+    let is_shutting_down =
+        ledger.is_powering_off(&host) || ledger.shows_shutdown(&host, &seen.tasks, seen.at.civil);
     if record.member && !is_shutting_down && silent_for < LOST_AFTER {
         return;
     }

@@ -9,53 +9,29 @@ use spot_model::{HostName, ObservedTask, shutting_down};
 
 use super::{GuestRecord, Ledger, StopCause};
 
-/// How far `spot` has taken a host towards its power-off. Each step is further than the one before.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum PowerOffProgress {
-    NotBegun,
-    /// Guests were stopped for it and are still down, but nothing is in progress. The power-off
-    /// waits, or was called off.
-    GuestsAreDown,
-    /// Its `before_off` has begun, or its guests are leaving.
-    Leaving,
-    /// The power-off was requested, and the host is still a member.
-    Requested,
-}
-
-impl PowerOffProgress {
-    pub fn has_begun(self) -> bool {
-        self != PowerOffProgress::NotBegun
-    }
-
-    pub fn is_requested(self) -> bool {
-        self == PowerOffProgress::Requested
-    }
-}
-
 impl Ledger {
-    pub fn power_off_progress(&self, host: &HostName) -> PowerOffProgress {
-        if self.stopping().contains(host) {
-            PowerOffProgress::Requested
-        } else if self.is_leaving(host) {
-            PowerOffProgress::Leaving
-        } else if self.stopped_for_power_off(host).is_some() {
-            PowerOffProgress::GuestsAreDown
-        } else {
-            PowerOffProgress::NotBegun
-        }
+    /// Whether `host` is leaving, or guests that were stopped for its power-off are still down. In
+    /// that case the power-off waits, or was called off.
+    pub fn has_begun_power_off(&self, host: &HostName) -> bool {
+        self.is_leaving(host) || self.stopped_for_power_off(host).is_some()
     }
 
     /// Whether `spot` is running hooks, moving guests or waiting for the host to go off. Unlike
-    /// [`Ledger::power_off_progress`] it does not search the guests, so it may be asked for each
+    /// [`Ledger::has_begun_power_off`] it does not search the guests, so it may be asked for each
     /// of them.
     pub fn is_leaving(&self, host: &HostName) -> bool {
-        self.stopping().contains(host)
+        self.is_powering_off(host)
             || self.operation(&Move::PowerOff(host.clone())).is_some()
             || self.draining(host)
             || self.host(host).prepares_sleep()
     }
 
-    /// The hosts whose power-off is [`PowerOffProgress::Requested`].
+    /// Whether the power-off was requested, and the host is still a member.
+    pub fn is_powering_off(&self, host: &HostName) -> bool {
+        self.stopping().contains(host)
+    }
+
+    /// The hosts whose power-off was requested, and that are still members.
     pub fn stopping(&self) -> BTreeSet<HostName> {
         self.requested()
             .filter_map(|request| {

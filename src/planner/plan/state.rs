@@ -160,7 +160,7 @@ impl Transitions {
             && observed.uptime_seconds.is_none_or(|uptime| uptime <= BOOT_GRACE.as_secs());
         let is_newly_ready = record.ready.is_some_and(|ready| now < ready + SETTLING_TIME);
 
-        if ledger.power_off_progress(host).is_requested() {
+        if ledger.is_powering_off(host) {
             HostState::ShuttingDown(PowerOffStage::PoweringOff)
         } else if ledger.shows_shutdown(host, &seen.tasks, now) {
             HostState::ShutByOthers
@@ -188,7 +188,7 @@ fn state_of_absent_host(host: &HostName, seen: &Observation, ledger: &Ledger) ->
     match ledger.host(host).presence() {
         Presence::Lost => HostState::Lost,
         // The journal does not know how it left. Only a power-off by `spot` is certain.
-        Presence::On if !ledger.power_off_progress(host).is_requested() => HostState::Lost,
+        Presence::On if !ledger.is_powering_off(host) => HostState::Lost,
         Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
     }
 }
@@ -202,7 +202,7 @@ fn stage_before_power_off(host: &HostName, seen: &Observation, ledger: &Ledger) 
         || seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run());
     if !has_guests {
         PowerOffStage::Confirming
-    } else if ledger.power_off_progress(host).has_begun() {
+    } else if ledger.has_begun_power_off(host) {
         PowerOffStage::Draining
     } else {
         PowerOffStage::Checking

@@ -272,7 +272,7 @@ fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
     let member = record.member;
     if is_fixed(facts, host) {
         Preference::Fixed
-    } else if member && facts.ledger.power_off_progress(host).is_requested() {
+    } else if member && facts.ledger.is_powering_off(host) {
         Preference::Off
     } else if sent_off(facts, host) {
         if !member {

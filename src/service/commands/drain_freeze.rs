@@ -51,7 +51,7 @@ impl CommandContext<'_> {
             return Err(CommandReply::Confirm { sentence: described });
         }
 
-        let is_powering_off = self.ledger.power_off_progress(name).is_requested();
+        let is_powering_off = self.ledger.is_powering_off(name);
         let is_off = is_powering_off || record.presence() != Presence::On;
         let sentence = if is_off {
             text!(REPLIES, "drain/off", host = name)

@@ -184,7 +184,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
         return Some("is not woken or kept on for this guest".to_owned());
     }
 
-    let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
+    let stays_on = ctx.seen.is_member(host) && !ctx.ledger.has_begun_power_off(host);
     if stays_on || ctx.wanted(host) { None } else { why_not_woken(ctx, needed, user) }
 }
 

@@ -69,9 +69,8 @@ fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 /// Whether a running guest stops with its host, or because a policy wants it down.
 fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let host = &user.host;
-    let goes_with_host = !ctx.wanted(host)
-        && ctx.ledger.power_off_progress(host).has_begun()
-        && user.may_sleep_with_host();
+    let goes_with_host =
+        !ctx.wanted(host) && ctx.ledger.has_begun_power_off(host) && user.may_sleep_with_host();
     let is_due_to_stop =
         timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
     goes_with_host || is_due_to_stop

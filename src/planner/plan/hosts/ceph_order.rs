@@ -71,7 +71,7 @@ pub fn is_drained_already(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         return false;
     }
 
-    ctx.ledger.power_off_progress(host).has_begun()
+    ctx.ledger.has_begun_power_off(host)
         || ctx
             .ledger
             .guests

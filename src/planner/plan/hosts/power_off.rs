@@ -88,7 +88,7 @@ pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> Powe
             None => next_step(ctx, reservations, &host, settings, desired, &going),
         };
 
-        let under_way = ctx.ledger.power_off_progress(&host).has_begun();
+        let under_way = ctx.ledger.has_begun_power_off(&host);
         let sleeps = match step {
             PowerOffStep::Goes => true,
             PowerOffStep::Waits | PowerOffStep::WaitsBriefly => under_way,
@@ -325,10 +325,7 @@ fn why_it_goes_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredStat
 /// The hosts whose way off has begun. They keep their stage in a turn in which no power-off is
 /// planned.
 pub fn hosts_going_off(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
-    candidates(ctx)
-        .into_iter()
-        .filter(|host| ctx.ledger.power_off_progress(host).has_begun())
-        .collect()
+    candidates(ctx).into_iter().filter(|host| ctx.ledger.has_begun_power_off(host)).collect()
 }
 
 /// Whether the safety check has refused the power-off of a host, and may well do so again.
@@ -341,7 +338,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         .declined
         .as_ref()
         .is_some_and(|declined| ctx.now < declined.again + REFUSAL_COUNTS_FOR);
-    (refused || declined_lately) && !ctx.ledger.power_off_progress(host).is_requested()
+    (refused || declined_lately) && !ctx.ledger.is_powering_off(host)
 }
 
 /// Blocks a power-off that was declined until its pause is over. A new command, or a change in what
@@ -563,7 +560,7 @@ fn guest_to_restart_first(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid
     }
 
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
-    let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
+    let waits = !kept_off(ctx, host) && !ctx.ledger.has_begun_power_off(host);
     (waits && ctx.set_timer(since + GUEST_RETURN_TIMEOUT).is_running()).then_some(guest.vmid)
 }
 

@@ -349,7 +349,7 @@ fn read_backup_defaults(ctx: &PlanContext<'_>) {
     }
 
     for host in ctx.seen.members() {
-        if ctx.ledger.host(&host).answering.is_some() && !ctx.ledger.stopping().contains(&host) {
+        if ctx.ledger.host(&host).answering.is_some() && !ctx.ledger.is_powering_off(&host) {
             ctx.ask_every(Question::BackupDefaults(host), BACKUP_DEFAULTS_READ_EVERY);
         }
     }

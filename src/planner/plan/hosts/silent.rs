@@ -96,7 +96,7 @@ pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason
 /// When `host` fell silent, if nothing explains that and no wake of it has begun.
 fn unexplained_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     if may_be_running(ctx, host) {
-        let is_explained = ctx.ledger.power_off_progress(host).is_requested();
+        let is_explained = ctx.ledger.is_powering_off(host);
         let is_being_woken = ctx.ledger.waking(host).is_some();
         return (!is_explained && !is_being_woken).then(|| fell_silent(ctx, host));
     }

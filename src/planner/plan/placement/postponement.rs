@@ -299,7 +299,7 @@ pub fn is_next_sleep_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool 
 
 /// The guests on `host` that have load, and that its sleep might interrupt.
 fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch) -> Vec<Guest<'a>> {
-    let is_on = ctx.seen.is_member(host) && !ctx.ledger.stopping().contains(host);
+    let is_on = ctx.seen.is_member(host) && !ctx.ledger.is_powering_off(host);
     if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host, watch) {
         return Vec::new();
     }

@@ -100,7 +100,7 @@ fn backups_awaited_within(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
 pub fn waits_for_next_run(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     let begins_within = |time: Duration| job.next_run.is_some_and(|at| at <= ctx.now + time);
-    let is_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).is_requested();
+    let is_on = ctx.seen.is_member(host) && !ctx.ledger.is_powering_off(host);
     if !is_on || !begins_within(BACKUP_AWAITED_WITHIN) {
         return false;
     }

@@ -42,7 +42,7 @@ pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
 /// The reason of `host` to stay on for a requested guest that its sleep would stop, or leave behind.
 fn reason_to_hand_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<Reason> {
     let record = ctx.ledger.host(host);
-    let is_going_off = !record.member || ctx.ledger.power_off_progress(host).is_requested();
+    let is_going_off = !record.member || ctx.ledger.is_powering_off(host);
     if is_going_off || record.hold.is_some() || ctx.wanted(host) {
         return None;
     }

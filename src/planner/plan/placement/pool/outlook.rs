@@ -567,7 +567,7 @@ fn foreseen_end_of_min_on(
     desired: &DesiredState,
 ) -> Option<Timestamp> {
     let record = ctx.ledger.host(host);
-    if record.member && !ctx.ledger.power_off_progress(host).is_requested() {
+    if record.member && !ctx.ledger.is_powering_off(host) {
         let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
         return end_of_min_on(ctx, host, settings, afterwards.commanded_off(record))
             .filter(|end| ctx.now < *end);

@@ -239,7 +239,7 @@ pub fn is_called(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether a host that is not ready may be called. One that is missing as a voter is woken anyway.
 fn may_be_called(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let is_coming = is_called(ctx, host) && !ctx.ledger.power_off_progress(host).is_requested();
+    let is_coming = is_called(ctx, host) && !ctx.ledger.is_powering_off(host);
     let may_be_woken =
         ctx.policy.quorum().rescue == Rescue::Wake && !ctx.left_alone(host) && !kept_off(ctx, host);
     (ctx.seen.is_absent(host) || is_coming) && may_be_woken && !ctx.quorum_hosts.keeps_on(host)
