@@ -6,7 +6,9 @@ use spot_model::{HostName, Hours, Vmid};
 use crate::ledger::{OnCause, Sending};
 
 pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
-    if cause.sentence.starts_with(&format!("{host} stays on")) {
+    // Many blocks are whole sentences about the host.
+    let begins_with_host = cause.sentence.split(' ').next() == Some(host.as_str());
+    if begins_with_host {
         return cause.sentence.clone();
     }
     format!("{host} is on: {}", cause.sentence)
@@ -96,5 +98,30 @@ pub(super) fn hours_chosen(hours: &Hours) -> String {
         None => format!(
             "schedule {policy} has no prices, and keeps its hosts on from {from:.0} to {until:.0}"
         ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::OnKind;
+    use crate::reasons::blocked;
+
+    #[test]
+    fn the_cause_of_a_blocked_host_names_it_once() {
+        let host = HostName::from("host2");
+
+        for block in [blocked!("min_on", host), blocked!("unproven", host)] {
+            let cause = OnCause {
+                kind: OnKind::Blocked,
+                code: block.code.as_str().into(),
+                guest: None,
+                sentence: block.sentence,
+                remedy: block.remedy,
+            };
+
+            let sentence = on_for(&host, &cause);
+            assert_eq!(sentence.matches("host2").count(), 1, "{sentence}");
+        }
     }
 }
