@@ -7,6 +7,7 @@ pub const ROWS: &[Row] = &[
     // How far a command is.
     ("missing", "{host} is lost: it stopped responding, and no shutdown was seen", ""),
     ("step/guests", "{host} is on; spot waits for its guests to run there", ""),
+    ("step/alone", "{host} is on; spot makes the last checks", ""),
     (
         "step/confirms",
         "{host} runs no guests; spot makes the last checks before it powers the host off",

@@ -60,6 +60,14 @@ fn up_down_and_undo() {
 }
 
 #[test]
+fn a_host_without_its_guests() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 11:00");
+    scene.at("Mon 10:00", "anna wants only host3, but PVE starts her desktop at boot");
+    scene.spot("up host3 --alone");
+    scene.matches("up-alone");
+}
+
+#[test]
 fn the_first_start() {
     let untested = STOCK.replace("proven: true", "proven: false");
     let rest = "hosts: [{ name: host3, state: on }]\nsettings: { mode: dry-run }";

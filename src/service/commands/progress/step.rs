@@ -8,7 +8,7 @@ use spot_model::HostName;
 use spot_model::operation::InFlight;
 use spot_model::request::Request;
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
-use spot_planner::reasons::{readiness, sender};
+use spot_planner::reasons::{GuestScope, readiness, sender};
 use spot_planner::status::{CommandView, CommandWant};
 
 use super::TurnSnapshot;
@@ -36,7 +36,11 @@ impl TurnSnapshot<'_> {
             HostState::On | HostState::Waking(WakeStage::Settling)
                 if command.want == CommandWant::Up =>
             {
-                phrase!(COMMANDS, "step/guests", host)
+                if self.brings_guests(host) {
+                    phrase!(COMMANDS, "step/guests", host)
+                } else {
+                    phrase!(COMMANDS, "step/alone", host)
+                }
             }
             HostState::Waking(WakeStage::Settling) => not_ready,
             HostState::On
@@ -72,6 +76,13 @@ impl TurnSnapshot<'_> {
         };
 
         self.with_end(command, step, announced_end)
+    }
+
+    /// Whether any reason of `host` starts guests there. `spot up --alone` starts none.
+    fn brings_guests(&self, host: &HostName) -> bool {
+        self.plan.desired.get(host).is_some_and(|desired| {
+            desired.reasons.iter().any(|reason| reason.guests != GuestScope::None)
+        })
     }
 
     /// A step with the time at which it is expected to end. The time that was announced before is
