@@ -155,7 +155,7 @@ clock: check
 
 # Doors: a guest or a host that is on while it is used. A reverse proxy requests `/door/llm` at the page's
 # address before each request, and scripts can, too; docs/doors.md has the configuration for nginx, Caddy and
-# Traefik. The first request wakes the host and starts the guest, each one renews its lease, and `idle` after
+# Traefik. The first request wakes the host and starts the guest, each later one keeps it on, and `idle` after
 # the last one the host sleeps again. Each door has its own token (16 characters or more, for example from
 # `openssl rand -hex 16`), in a file, in the environment, in a credential, or here.
 # doors:

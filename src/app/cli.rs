@@ -246,7 +246,7 @@ pub struct SkipArgs {
     /// A host, as named in the policy. It still wakes for backups and upkeep outside its windows
     #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
-    /// Skip each window that is still to begin on this day: today, tomorrow, Sat or 2026-11-24
+    /// Skip each window that is still to begin on this day: today, tomorrow, Sat or YYYY-MM-DD
     #[arg(value_name = "DAY", value_parser = parse::Day::parse)]
     pub day: Option<parse::Day>,
 }

@@ -49,7 +49,7 @@ impl Describe for RestWhen {
         format!(
             "{}{guests}{}",
             self.is.describe(),
-            if self.over_leases { ", over leases" } else { "" }
+            if self.over_leases { ", also during requests" } else { "" }
         )
     }
 }

@@ -297,7 +297,7 @@ fn policy(answers: &InitAnswers) -> String {
         .map(|host| host.name.as_str())
         .collect();
 
-    out += "# When hosts are on: minute, hour, day, month, weekday as in crontab, and for how long.\n# A host without an open window or a lease powers off.\n";
+    out += "# When hosts are on: minute, hour, day, month, weekday as in crontab, and for how long.\n# A host without an open window or a request powers off.\n";
     if by_day.is_empty() {
         out += "# policies:\n#   - { name: by-day, hosts: [HOST], run: [{ from: \"0 8 * * *\", for: 14h }] }\n";
     } else {

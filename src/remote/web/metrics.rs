@@ -240,7 +240,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
             |host: &&HostView| host.lease.as_ref().is_some_and(|lease| lease.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(has_lease).count())
     });
-    writer.gauges("leases", "Active leases, by the state they request", leases.into_iter())
+    writer.gauges("leases", "Active requests, by the state they ask for", leases.into_iter())
 }
 
 /// Metrics of each host.

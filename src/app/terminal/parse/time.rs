@@ -8,7 +8,7 @@ use jiff::{Timestamp, Zoned};
 use spot_policy::scalars::time_of_day;
 
 const FORMS: &str = "write a time such as 18:00, a day and time such as `tomorrow 8:00`, \
-                     `Sat 09:00` or `2026-11-24 07:30`, or a timestamp such as 2026-11-24T06:30:00Z";
+                     `Sat 09:00` or `YYYY-MM-DD 07:30`, or a timestamp such as YYYY-MM-DDT06:30:00Z";
 /// Times are typed to the minute, so a beginning in the present minute means now, not tomorrow.
 const PRESENT_MINUTE: Duration = Duration::from_mins(1);
 
@@ -37,7 +37,7 @@ impl Day {
     pub fn parse(text: &str) -> Result<Day, String> {
         match TypedTime::with_day(text) {
             Some(TypedTime::WholeDay(day)) => Ok(day),
-            _ => Err("write a day, such as today, tomorrow, Sat or 2026-11-24".into()),
+            _ => Err("write a day, such as today, tomorrow, Sat or YYYY-MM-DD".into()),
         }
     }
 
