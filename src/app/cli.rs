@@ -568,14 +568,14 @@ fn needs_service_view(command: &ClusterCommand) -> bool {
 async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
     let path = &cli.config_path.path;
     let needs_only_service = only_asks_service(command);
+    let is_remote = Remote::is_named(&cli.config_path);
     // A reload always goes to the local service, whatever `SPOT_URL` says.
-    let is_remote =
-        Remote::is_named(&cli.config_path) && !matches!(command, ClusterCommand::Reload(_));
+    let works_remotely = needs_only_service && !matches!(command, ClusterCommand::Reload(_));
 
     // Declared here, because `service` borrows one of them.
     let remote;
     let config;
-    let service = if is_remote && needs_only_service {
+    let service = if is_remote && works_remotely {
         remote = Remote::open().await?;
         remote.target()
     } else if is_remote && path.try_exists().is_ok_and(|exists| !exists) {

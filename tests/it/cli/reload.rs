@@ -360,3 +360,19 @@ hosts:
     }
     panic!("never requested: {awaited:?}");
 }
+
+#[test]
+fn on_another_machine_a_reload_says_where_to_run_it() {
+    let directory = tempfile::tempdir().expect("a directory");
+
+    let output = super::spot()
+        .current_dir(directory.path())
+        .envs([("SPOT_URL", "http://127.0.0.1:1"), ("SPOT_API_TOKEN", "the-secret-of-a-laptop")])
+        .arg("reload")
+        .output()
+        .expect("it runs");
+
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(2), "{error}");
+    assert!(error.contains("run it on the machine where the service runs"), "{error}");
+}

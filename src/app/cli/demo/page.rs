@@ -142,7 +142,7 @@ pub async fn open<S: Backend>(
     ));
     let program = super::program();
     output::remark(&format!(
-        "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={PASSWORD} \
+        "Most commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={PASSWORD} \
          {program} history --week"
     ));
 
