@@ -115,7 +115,7 @@ async fn play_in(
     output::remark(&format!(
         "This is `spot setup` on a simulated cluster, whose time runs {SPEED} times as fast. Its \
          commands are simulated too, so nothing on this machine is changed. In another terminal \
-         you can try `spot --config {} status`.",
+         you can try `spot --config {} status`. `spot doctor` will warn about the fast clocks.",
         config.display()
     ));
 
