@@ -1,5 +1,7 @@
 use jiff::Timestamp;
 use serde_json::{Value, json};
+use spot_model::GuestKind;
+use spot_model::operation::Outcome;
 
 use super::*;
 use crate::entry_view;
@@ -58,6 +60,58 @@ fn a_start_shares_the_row_of_its_command_unless_it_is_late() {
     let soon = started_at(4);
     assert!(soon.len() == 1 && soon[0].ends_with("; started after 4 s"), "{soon:?}");
     assert_eq!(started_at(3_600)[1..], ["started guest 301 on host3: a reason"]);
+}
+
+#[test]
+fn a_start_that_fails_at_first_shows_the_failure_and_then_the_success() {
+    let progress = |event| json!(Entry::Progress { id: 1, event });
+    let intended = OperationEvent::Intended {
+        request_id: 1,
+        request: Request::StartGuest {
+            guest: Vmid(301),
+            kind: GuestKind::Vm,
+            host: "host3".into(),
+        },
+        at: Timestamp::UNIX_EPOCH,
+        by_configured_votes: false,
+    };
+    let outcome = Outcome::Failed { sentence: "out of memory".into() };
+    let mut failed = progress(OperationEvent::Settled { request_id: 1, outcome });
+    // The journal stores the guest of a request beside each of its entries.
+    failed["guest"] = json!(301);
+
+    let rows = rows(&[
+        (0, lease_for_guest()),
+        (1, begun(Move::Place(Vmid(301), "host3".into()))),
+        (1, progress(intended)),
+        (4, failed),
+        (180, guest_runs()),
+    ]);
+
+    assert_eq!(
+        rows[1..],
+        ["could not start vm 301 on host3: out of memory", "started guest 301 on host3: a reason"]
+    );
+}
+
+#[test]
+fn a_stop_shares_the_row_of_its_command_and_a_later_stop_in_pve_has_its_own() {
+    let command =
+        json!({ "entry": "guest_stop_requested", "guest": 301, "host": "host3", "by": "anna" });
+    let stopped = |why| json!({ "entry": "guest_left_alone", "guest": 301, "why": why });
+    let ended = json!({ "event": "ended", "stage": "done", "because": "" });
+
+    let rows = rows(&[
+        (0, command),
+        (1, begun(Move::Stop(Vmid(301), "host3".into()))),
+        (20, stopped("anna stopped it")),
+        (20, json!({ "entry": "progress", "id": 1, "event": ended })),
+        (18_000, stopped("it was stopped in PVE")),
+    ]);
+
+    assert_eq!(rows.len(), 2, "{rows:?}");
+    assert!(rows[0].ends_with("; shut down after 20 s"), "{rows:?}");
+    assert!(rows[1].contains("it was stopped in PVE"), "{rows:?}");
 }
 
 #[test]
