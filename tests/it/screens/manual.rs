@@ -1,24 +1,19 @@
-//! The transcripts in the README and the manual are what the program prints in the README's home.
+//! The transcripts in the README and the manual are what the program prints in the demo's home.
 
 use std::fs;
 
-use serde_json::{Value, json};
 use spot_testkit::root;
 
 use super::scene::Scene;
-use crate::manual::readme;
 
 const PAGES: [&str; 3] = ["README.md", "docs/getting-started.md", "docs/everyday.md"];
 
 #[test]
 fn the_transcripts_of_the_manual_are_those_of_the_program() {
-    let mut story: Value = readme::story();
-    story["guests"][0]["replicated_to"] = json!(["host1"]);
-    story["guests"][2]["name"] = json!("gaming");
     // PVE shows the names of guests only while their host is on.
-    story["events"] = json!([{ "at": "Mon 16:05", "up": "host3", "for": "30m" }]);
-    story.as_object_mut().expect("a mapping").remove("expect");
-    let mut scene = Scene::start(&serde_yaml::to_string(&story).expect("YAML"));
+    let events = "events: [{ at: Mon 16:05, up: host3, for: 30m }]";
+    let mut scene =
+        Scene::start(&format!("home: demo\nbegins: Mon 16:00\nends: Mon 22:00\n{events}"));
 
     scene.at("Mon 19:00", "host2 is on for the evening");
     scene.spot("status");

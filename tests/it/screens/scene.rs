@@ -33,6 +33,7 @@ use spot_testkit::root;
 use tempfile::TempDir;
 
 use crate::fixture;
+use crate::manual::readme;
 
 /// The user who gives all commands.
 const USER: &str = "anna";
@@ -80,7 +81,7 @@ struct Turn {
 }
 
 impl Scene {
-    /// Starts a story, which needs no `expect`. Its `home` may also be `three-tiers`.
+    /// Starts a story, which needs no `expect`. Its `home` may also be `three-tiers` or `demo`.
     pub fn start(story: &str) -> Scene {
         // In memory, the commits of the journal do not wait for a disk.
         let directory =
@@ -279,22 +280,31 @@ pub fn three_tiers() -> [String; 2] {
         .map(|name| fs::read_to_string(root().join(name)).expect(name))
 }
 
+/// The world of `spot demo`, and the README's policy after both hosts have passed their test wake.
+fn demo() -> [String; 2] {
+    let world = fs::read_to_string(root().join("src/app/cli/demo/readme-world.yaml"));
+    [world.expect("a world"), readme::story()["policy"].to_string()]
+}
+
 fn zone() -> TimeZone {
     TimeZone::get(ZONE).expect("a known zone")
 }
 
 fn read(file: &PolicyFile) -> Story {
     let reading = Story::read(file, &|name| {
-        let [world, policy] = three_tiers();
-        let home = BundledHome {
+        let [world, policy] = match name {
+            "three-tiers" => three_tiers(),
+            "demo" => demo(),
+            _ => return Err("no scene has this home".to_owned()),
+        };
+        Ok(BundledHome {
             world: serde_yaml::from_str(&world).expect("a world"),
             policy: serde_yaml::from_str(&policy).expect("a policy"),
             here: Here::Host("host1".into()),
             at: "2026-01-04T23:00:00Z".parse().expect("a time"),
             doors: Default::default(),
             initial_entries: Box::new(|_, _| Vec::new()),
-        };
-        if name == "three-tiers" { Ok(home) } else { Err("no scene has this home".to_owned()) }
+        })
     });
     reading
         .story
