@@ -11,7 +11,7 @@ A problem is reported once it has lasted for its delay. [Problems](problems.md) 
 ";
 
 /// The codes whose message the service composes, or whose main message says too little alone.
-const DESCRIBED: [(BlockCode, &str); 15] = [
+const DESCRIBED: [(BlockCode, &str); 16] = [
     (BlockCode::Evidence, "the votes that corosync counts cannot be read or trusted"),
     (
         BlockCode::GuestLeftPaused,
@@ -28,6 +28,10 @@ const DESCRIBED: [(BlockCode, &str); 15] = [
     (BlockCode::PolicyUnreached, "the policy cannot be fetched, so the last one stays in force"),
     (BlockCode::Rescue, "HOST is woken because the cluster is short of votes"),
     (BlockCode::RunsWithout, "a guest runs without one that it needs"),
+    (
+        BlockCode::SleepUndone,
+        "HOST stays on: three times, a guest came back or its power-off was cancelled",
+    ),
     (BlockCode::Trouble, "spot switches nothing, for example because it cannot write its journal"),
     (BlockCode::Unseen, "spot cannot read part of the cluster, so nothing is moved or powered off"),
 ];
