@@ -68,6 +68,11 @@ pub const ROWS: &[Row] = &[
     ("at_work/may", "guest {guest} was busy recently, and may be in use", ""),
     ("at_work/unwatched", "spot has just started, and checks whether guest {guest} is in use", ""),
     (
+        "at_work/out_of_reach",
+        "guest {guest} was out of reach, and spot checks whether it is in use",
+        "",
+    ),
+    (
         "at_work/backed_up",
         "guest {guest} was just backed up, and spot checks whether it is in use",
         "",

@@ -47,6 +47,14 @@ pub struct LoadStretch {
     pub is_use: bool,
 }
 
+/// Why the load of a running guest cannot be measured for a while.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LoadGap {
+    Backup,
+    /// Its host is outside the cluster.
+    OutOfReach,
+}
+
 /// The past load of one guest or host, as far as it still matters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LoadRecord {
@@ -55,10 +63,10 @@ pub struct LoadRecord {
     pub sample: LoadSample,
     /// Since when the load has been measured without a break.
     pub measured_since: Option<Timestamp>,
-    /// Whether the guest was being backed up in the last observation.
-    pub is_backed_up: bool,
-    /// The time of the first observation after the guest's last backup.
-    pub backup_ended: Option<Timestamp>,
+    /// What hid the load of the guest in the last observation.
+    pub gap: Option<LoadGap>,
+    /// The last gap that is over, with the time of the first observation after it.
+    pub ended_gap: Option<(LoadGap, Timestamp)>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,
     /// Until when it was in use.

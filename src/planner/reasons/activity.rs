@@ -4,14 +4,14 @@
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
 //! ends nor prolongs it. A single burst of load does not count as use yet, and is not journaled. So
-//! after a restart, and after a backup has hidden a guest's load, the service waits long enough to
-//! see the next burst before it takes the guest for unused.
+//! after a restart, and after a backup or a break in the network has hidden a guest's load, the
+//! service waits long enough to see the next burst before it takes the guest for unused.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{
-    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadRecord, LoadSample, LoadStretch,
+    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadGap, LoadRecord, LoadSample, LoadStretch,
     Observation, Question, Tier, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
@@ -177,11 +177,11 @@ fn may_have_missed_a_burst(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRec
     burst_watch(facts, guest, Some(record)).is_some_and(|(until, _)| facts.now < until)
 }
 
-/// Whether a guest runs, and a backup or a restart of the service may hide that it is in use.
+/// Whether a guest runs, and a [`LoadGap`] or a restart of the service may hide its use.
 pub(super) fn may_hide_a_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     guest.record.runs().is_some()
         && load_record(facts, guest).is_some_and(|record| {
-            record.is_backed_up || may_have_missed_a_burst(facts, guest, record)
+            record.gap.is_some() || may_have_missed_a_burst(facts, guest, record)
         })
 }
 
@@ -189,7 +189,7 @@ pub(super) fn may_hide_a_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Unwatched {
     ServiceStarted,
-    BackedUp,
+    Gap(LoadGap),
 }
 
 /// Until when the service waits for a burst of load that it may have missed, and why. `None` if the
@@ -213,10 +213,10 @@ pub fn burst_watch(
         return after_start;
     }
 
-    let after_backup = record
-        .and_then(|record| record.backup_ended)
-        .map(|at| (at + WATCHES_FOR, Unwatched::BackedUp));
-    after_start.max(after_backup)
+    let after_gap = record
+        .and_then(|record| record.ended_gap)
+        .map(|(gap, ended)| (ended + WATCHES_FOR, Unwatched::Gap(gap)));
+    after_start.max(after_gap)
 }
 
 /// Spikes of load may delay an interruption that is `due` by a few minutes. This returns when those
@@ -351,7 +351,7 @@ fn next_guest_record(
     } else {
         load::after_sample(previous, sample, facts.now)
     };
-    with_backup(record, guest)
+    with_gap(facts, guest, record)
 }
 
 /// The record of a guest that was out of reach, once it is known to have stopped with its host. Its
@@ -370,11 +370,18 @@ fn ended_with_host(
     Some(record_from_journal(last_use, facts.now))
 }
 
-/// The record with the beginning or the end of a backup that hides the load of a running guest.
-fn with_backup(record: LoadRecord, guest: Guest<'_>) -> LoadRecord {
-    let is_backed_up = guest.locked_by_backup() && record.sample == LoadSample::Unmeasured;
-    let ended = (record.is_backed_up && !is_backed_up).then_some(record.looked);
-    LoadRecord { is_backed_up, backup_ended: ended.or(record.backup_ended), ..record }
+/// The record with the beginning or the end of a gap in the measurements of a running guest.
+fn with_gap(facts: &Facts<'_>, guest: Guest<'_>, record: LoadRecord) -> LoadRecord {
+    let gap = if facts.ledger.may_still_run(guest.vmid) {
+        Some(LoadGap::OutOfReach)
+    } else if guest.locked_by_backup() && record.sample == LoadSample::Unmeasured {
+        Some(LoadGap::Backup)
+    } else {
+        None
+    };
+
+    let ended = record.gap.filter(|_| gap.is_none()).map(|gap| (gap, record.looked));
+    LoadRecord { gap, ended_gap: ended.or(record.ended_gap), ..record }
 }
 
 /// Whether a stop or a restart of this rule's guests may have to wait because they are in use.

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, coded};
-use spot_model::{GuestKind, HostName, LoadSample, Vmid};
+use spot_model::{GuestKind, HostName, LoadGap, LoadSample, Vmid};
 
 use super::capacity::Reservations;
 use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle};
@@ -366,7 +366,12 @@ fn while_uncertain(
         .map(|(_, why)| why);
     let text = match unwatched {
         Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
-        Some(Unwatched::BackedUp) => coded!(REASONS, "at_work/backed_up", guest = guest.vmid),
+        Some(Unwatched::Gap(LoadGap::OutOfReach)) => {
+            coded!(REASONS, "at_work/out_of_reach", guest = guest.vmid)
+        }
+        Some(Unwatched::Gap(LoadGap::Backup)) => {
+            coded!(REASONS, "at_work/backed_up", guest = guest.vmid)
+        }
         None => coded!(REASONS, "at_work/may", guest = guest.vmid),
     };
     let reason = Reason { until: Some(until), ..Reason::new(ReasonSource::Postponed, text, since) };
