@@ -36,7 +36,7 @@ pub(super) fn announce_end(
     }
 
     if let Some(ended) = end_of_overrunning_task(facts, host, desired, announced) {
-        desired.reasons.push(notice(ended, coded!(REASONS, "notice")));
+        desired.reasons.push(notice(facts, host, ended, coded!(REASONS, "notice")));
         return announced;
     }
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
@@ -55,7 +55,7 @@ pub(super) fn announce_end(
         // triggers no warning.
         let text =
             if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
-        desired.reasons.push(notice(since, text));
+        desired.reasons.push(notice(facts, host, since, text));
     }
 
     AnnouncedEnd { notice: Some(since), ..announced }
@@ -168,10 +168,16 @@ fn is_paused_on_purpose(desired: &DesiredState) -> bool {
         || desired.pauses.iter().any(|pause| pause.by != PausedBy::Shutdown)
 }
 
-/// The reason that keeps a host on for the half hour of notice.
-fn notice(since: Timestamp, text: (&str, String)) -> Reason {
-    Reason {
-        until: Some(since + NOTICE_BEFORE_SLEEP),
-        ..Reason::new(ReasonSource::Notice, text, since)
-    }
+/// The reason that keeps a host on for the half hour of notice, or until it is booked to be off.
+fn notice(facts: &Facts<'_>, host: &HostName, since: Timestamp, text: (&str, String)) -> Reason {
+    let until = facts
+        .ledger
+        .host(host)
+        .off_bookings
+        .iter()
+        .map(|booking| booking.from)
+        .filter(|from| facts.now < *from)
+        .fold(since + NOTICE_BEFORE_SLEEP, Timestamp::min);
+
+    Reason { until: Some(until), ..Reason::new(ReasonSource::Notice, text, since) }
 }
