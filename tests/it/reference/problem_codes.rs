@@ -7,12 +7,23 @@ const INTRODUCTION: &str = "# Problem codes
 
 This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
 [`accept`](policy.md) silences one. Each is shown with its main message, whose capitals stand for names and causes.
-A problem is reported once it has lasted for its delay. [Problems](problems.md) explains the conditions.
+A problem is reported once it has lasted for its delay. [Problems](problems.md) explains when it begins, which can
+itself take some time. `spot status` shows the remedy.
+";
+
+const SILENT_CODES: &str = "
+## Codes without a notification
+
+These only appear in the status and the history.
+
+| code | message |
+|---|---|
 ";
 
 /// The codes whose message the service composes, or whose main message says too little alone.
-const DESCRIBED: [(BlockCode, &str); 16] = [
+const DESCRIBED: [(BlockCode, &str); 22] = [
     (BlockCode::Evidence, "the votes that corosync counts cannot be read or trusted"),
+    (BlockCode::GuestCannotCome, "a guest cannot move to HOST"),
     (
         BlockCode::GuestLeftPaused,
         "a VM is paused after its migration, or did not resume from hibernation",
@@ -26,12 +37,20 @@ const DESCRIBED: [(BlockCode, &str); 16] = [
     (BlockCode::Obstacle, "a guest cannot migrate"),
     (BlockCode::PolicyRefused, "the policy has an error, so the last valid one stays in force"),
     (BlockCode::PolicyUnreached, "the policy cannot be fetched, so the last one stays in force"),
+    (
+        BlockCode::PowerOffsAnHour,
+        "HOST stays on for now, because it was powered off too often within an hour",
+    ),
     (BlockCode::Rescue, "HOST is woken because the cluster is short of votes"),
+    (BlockCode::RightMissing, "spot's API token lacks a permission"),
     (BlockCode::RunsWithout, "a guest runs without one that it needs"),
+    (BlockCode::ServesBackups, "HOST serves a storage that another host's backup may use"),
+    (BlockCode::ServesGuests, "HOST serves a storage that a guest on another host uses"),
     (
         BlockCode::SleepUndone,
         "HOST stays on: three times, a guest came back or its power-off was cancelled",
     ),
+    (BlockCode::StillNeeded, "a guest is not shut down yet, because something else needs it"),
     (BlockCode::Trouble, "spot switches nothing, for example because it cannot write its journal"),
     (BlockCode::Unseen, "spot cannot read part of the cluster, so nothing is moved or powered off"),
 ];
@@ -53,7 +72,14 @@ pub fn page() -> String {
             rows.concat()
         );
     }
-    page + "\nA refusal of the [safety check](../safety.md) also becomes a remark after a day, with its own code.\n"
+    page += "\nA refusal of the [safety check](../safety.md) also becomes a remark after a day, with its own code.\n";
+
+    let silent: Vec<_> = BlockCode::KNOWN
+        .iter()
+        .filter(|code| code.definition().alert.is_none())
+        .map(|code| format!("| `{}` | {} |\n", code.as_str(), message(code)))
+        .collect();
+    page + SILENT_CODES + &silent.concat()
 }
 
 fn row(code: &BlockCode, severity: Severity) -> Option<String> {
