@@ -129,7 +129,9 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
-        let why = format!("its last request failed{times}{because}; spot retries after {pause}");
+        let why = format!(
+            "its last request failed{times}{because}; spot retries after {pause} at the earliest"
+        );
         guest_waits_block(guest, host, why)
     })
 }
