@@ -53,7 +53,8 @@ section! {
     struct Times {
         /// The time zone of its windows, if not that of the file.
         "timezone" zone: Option<TimeZone> = ZONE, None;
-        /// Dates on which no window opens, once or yearly: `2026-12-24..2027-01-02`, `05-01`.
+        /// Dates on which no window opens, once (`YYYY-MM-DD`) or yearly (`05-01`).
+        /// Two dates with `..` between them are a range.
         /// The `except` dates at the top of the file apply as well.
         "except" except: Vec<Except> = EXCEPT, Vec::new();
     }
