@@ -148,7 +148,7 @@ fn cron() -> Value {
                         such as `0 8 * * Mon-Fri`; or six with the seconds first. Set the day of \
                         the month or the day of the week, not both. `Sat#1` is the first \
                         Saturday of a month, `Fri#L` the last Friday. Or one date with its time: \
-                        `2026-12-24 18:00`. Or days and a time as in PVE's jobs: `Mon-Fri 07:30`, \
+                        `2036-12-24 18:00`. Or days and a time as in PVE's jobs: `Mon-Fri 07:30`, \
                         or `*-*-1 08:00` for the first of each month.",
         "anyOf": [whole(any, &weekday), whole(&day, any), {"pattern": once}, {"pattern": event}],
     })

@@ -54,7 +54,7 @@ section! {
     /// A period that recurs, or one with a date. It ends by `for` or `to`.
     struct Written {
         /// When it opens: `0 8 * * Mon-Fri`, `Mon-Fri 08:00`, `0 9 * * Sat#1`, or once,
-        /// `2026-12-24 18:00`.
+        /// `2036-12-24 18:00`.
         "from" from: String = CRON, String::new(), needs HELP;
         /// How long it is open, in elapsed time: `10h`. If `to` is set too, the hosts are on for
         /// only this long between `from` and `to`.

@@ -8,7 +8,7 @@ use crate::scalars::{time_of_day, written_otherwise};
 
 /// Any other year is a typing error.
 const YEARS: std::ops::RangeInclusive<i16> = 1900..=2999;
-const FORM: &str = "write year, month, day and time: `2026-12-24 18:00`";
+const FORM: &str = "write year, month, day and time: `2036-12-24 18:00`";
 
 /// The civil time that `text` names; `None` if it does not begin with a date.
 pub(super) fn read(text: &str) -> Option<Result<DateTime, CronError>> {
