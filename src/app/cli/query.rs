@@ -293,6 +293,7 @@ impl OfflineState {
         HostView {
             was_asked_for: false,
             may_be_in_use_unnoticed: false,
+            may_be_rebooting: false,
             name: name.clone(),
             node: None,
             tier: None,

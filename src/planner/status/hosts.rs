@@ -57,6 +57,10 @@ pub struct HostView {
     /// use this.
     #[serde(skip)]
     pub may_be_in_use_unnoticed: bool,
+    /// It was shut down manually so recently that this may be a reboot. Only notifications use
+    /// this.
+    #[serde(skip)]
+    pub may_be_rebooting: bool,
     /// Guests that run on it.
     pub guests: Vec<Vmid>,
     pub frozen: bool,
@@ -432,6 +436,7 @@ impl StatusInputs<'_> {
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
             may_be_in_use_unnoticed: desired.is_some_and(|desired| desired.may_be_in_use_unnoticed),
+            may_be_rebooting: desired.is_some_and(|desired| desired.may_be_rebooting),
             guests: running.map(|(vmid, _)| *vmid).collect(),
             booked: record.bookings.iter().map(|lease| lease.since).min(),
             frozen: record.is_frozen(),

@@ -161,8 +161,9 @@ fn verdict(
             is_dropped: is_set_aside
                 || (problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep)),
         },
+        // A reboot does not show that the host can sleep: what kept it on comes back with it.
         Proof::HostOff => Verdict {
-            is_solved: is_in(StateCode::Off),
+            is_solved: is_in(StateCode::Off) && host.is_some_and(|host| !host.may_be_rebooting),
             is_dropped: is_set_aside
                 || is_long_past
                 || host.is_some_and(|host| is_kept_on_by_policy(host, status)),
