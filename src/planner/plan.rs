@@ -11,6 +11,7 @@ mod context;
 pub mod guests;
 pub mod hosts;
 mod main_reason;
+pub(crate) mod outlook;
 pub mod placement;
 mod recent_objections;
 pub mod reports;
@@ -33,15 +34,12 @@ pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
+pub(crate) use outlook::{Course, Ending};
+pub use outlook::{USE_KNOWN_WITHIN, VoteOutlook};
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
-pub(crate) use placement::pool::outlook::Ending;
-pub use placement::pool::outlook::USE_KNOWN_WITHIN;
-pub use placement::pool::{
-    Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, VoteOutlook, may_end_early,
-};
-pub(crate) use placement::pool::{Course, outlook, own_hours};
+pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;

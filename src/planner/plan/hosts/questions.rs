@@ -12,7 +12,7 @@ use crate::detect::{READY_TWICE_APART, qdevice_witness};
 use crate::ledger::{CountQDevice, NOTICE_BEFORE_SLEEP, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::placement::pool::VoteOutlook;
+use crate::plan::outlook::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;

@@ -9,13 +9,11 @@
 mod cheapest;
 mod choice;
 mod fetch;
-mod hysteresis;
+pub(in crate::plan) mod hysteresis;
 mod night;
-pub(crate) mod outlook;
 mod overflow;
-pub(crate) mod own_hours;
-mod stay;
-mod voters;
+pub(in crate::plan) mod stay;
+pub(in crate::plan) mod voters;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -30,8 +28,6 @@ pub use self::hysteresis::NeedTimer;
 use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
-pub(crate) use self::voters::Course;
-pub use self::voters::VoteOutlook;
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
 use super::postponement::{self, SleepWatches};
 use crate::ledger::SAVING_LASTS;

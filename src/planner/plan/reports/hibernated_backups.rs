@@ -9,7 +9,7 @@ use super::forecast::for_guest;
 use super::missed_backups::{NEAR_HORIZON, WARNED_AHEAD, is_held_off, sleeps_through};
 use crate::plan::constraints::rules::pve_hibernates;
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::placement::pool::VoteOutlook;
+use crate::plan::outlook::VoteOutlook;
 use crate::reasons::backup_resume::{
     ResumeObstacle, due_job, is_hibernated_by_spot, jobs_of, obstacle,
 };

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use super::WeekPeriod;
 use crate::ledger::OnKind;
-use crate::plan::own_hours::{OwnPeriod, Wakes};
+use crate::plan::outlook::own_hours::{OwnPeriod, Wakes};
 
 /// A time in which something keeps a host on.
 pub(super) struct OnClaim {

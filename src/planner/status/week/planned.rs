@@ -16,9 +16,9 @@ use super::claims::{self, MinOn, OnClaim};
 use super::hours::HostHours;
 use super::{WeekPeriod, cause, uncertain};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
+use crate::plan::outlook::own_hours::{OwnHours, OwnReason, Wakes, without};
 use crate::plan::outlook::users::Need;
 use crate::plan::outlook::{Assumption, Ending, ForeseenStay, HostOutlook};
-use crate::plan::own_hours::{OwnHours, OwnReason, Wakes, without};
 use crate::plan::{Course, VoteOutlook};
 use crate::status::{HostView, Published, Status};
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use jiff::Timestamp;
 
 use crate::plan::outlook::Assumption;
-use crate::plan::own_hours::without;
+use crate::plan::outlook::own_hours::without;
 use crate::status::{Published, WindowPart, WindowView};
 
 /// Whether the host of a window is kept off for all that is left of it.

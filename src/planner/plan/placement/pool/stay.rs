@@ -170,7 +170,7 @@ fn may_soon_be_idle(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> 
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
-pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
+pub(in crate::plan) fn is_independent_of_vote(reason: &Reason) -> bool {
     !matches!(
         reason.source,
         ReasonSource::Votes
@@ -184,7 +184,7 @@ pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
 
 /// Whether `reason` comes from the power button of `host`, or from its use after that. Whoever uses
 /// a host like a PC also switches it off without telling `spot`.
-pub(super) fn is_manual(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
+pub(in crate::plan) fn is_manual(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
     if matches!(reason.code, ReasonCode::GuestByHand | ReasonCode::AtWork) {
         return reason.source == ReasonSource::Use && !ctx.ledger.host(host).woken;
     }

@@ -18,11 +18,10 @@
 //! The vote passes only to hosts that are ready. One that is off is *called* first, and the voter
 //! stays what it is until then. The choice is journaled, and `reasons/votes.rs` follows it.
 
-mod candidates;
-mod cost;
+pub(in crate::plan) mod candidates;
+pub(in crate::plan) mod cost;
 mod handover;
-mod outlook;
-mod search;
+pub(in crate::plan) mod search;
 
 use std::collections::BTreeSet;
 
@@ -31,7 +30,6 @@ use spot_model::HostName;
 
 use self::candidates::{Candidates, Hosts, is_called};
 use self::handover::Handover;
-pub use self::outlook::{Course, VoteOutlook};
 use self::search::VoterChoice;
 use super::hysteresis::{may_start, out_of_starts};
 use crate::ledger::Entry;

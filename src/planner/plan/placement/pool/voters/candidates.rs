@@ -196,7 +196,11 @@ impl<'a> Candidates<'a> {
 
 /// Whether a `usual` voter was relieved by a host that takes a regular turn with the vote: it has
 /// passed the vote on since it came up, and that host's `stay` then had two hours or more to go.
-pub(super) fn was_relieved_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
+pub(in crate::plan) fn was_relieved_for_a_turn(
+    ctx: &PlanContext<'_>,
+    usual: &HostName,
+    stay: Stay,
+) -> bool {
     let Some(&passed) = ctx.ledger.voters.passed.get(usual) else { return false };
     ctx.ledger.host(usual).since.is_none_or(|since| since <= passed)
         && stay.until.is_some_and(|until| until >= passed + SHORTEST_VOTE_TURN)

@@ -1,9 +1,6 @@
 //! What each plan notes about a host, so that the status can work out its later hours on demand:
 //! the reasons that it has beside its windows and its vote, and what keeps it on or off.
 
-pub mod settings;
-pub mod users;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
@@ -14,17 +11,17 @@ use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 use spot_policy::{HostSettings, Inhibitor, Policy};
 
-use self::settings::HostTerms;
-use self::users::{User, users};
-use super::stay::{
-    LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
-    may_end_early, was_rebooted_in,
-};
+use super::settings::HostTerms;
+use super::users::{User, users};
 use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::machines;
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
+use crate::plan::placement::pool::stay::{
+    LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
+    may_end_early, was_rebooted_in,
+};
 use crate::plan::placement::staying::stuck_after_its_start;
 use crate::plan::state::HostState;
 use crate::reasons::activity::{WATCHES_FOR, use_state};

@@ -9,9 +9,9 @@ use spot_policy::Policy;
 
 use super::wake_limits::WakeLimits;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
-use crate::plan::placement::pool::outlook::settings::wakes_for_votes;
-use crate::plan::placement::pool::outlook::{Ending, HostOutlook, StaySource, Trust};
-use crate::plan::placement::pool::own_hours::{OwnHours, OwnPeriod, Wakes};
+use crate::plan::outlook::own_hours::{OwnHours, OwnPeriod, Wakes};
+use crate::plan::outlook::settings::wakes_for_votes;
+use crate::plan::outlook::{Ending, HostOutlook, StaySource, Trust};
 use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN};
 use crate::plan::placement::pool::voters::candidates::SHORTEST_HANDOVER;
 use crate::plan::placement::pool::voters::cost::{

@@ -18,13 +18,13 @@ use spot_policy::Policy;
 
 use self::intervals::{Interval, times_on_for_vote};
 use self::wake_limits::WakeLimits;
-use super::candidates::{turns_are_safe, was_relieved_for_a_turn};
 use crate::ledger::{LeaveCause, OnKind};
 use crate::plan::context::PlanContext;
+use crate::plan::outlook::own_hours::{OwnReason, own_reasons, own_stays};
+use crate::plan::outlook::{Assumption, Ending, HostOutlook};
 use crate::plan::placement::pool::hysteresis::{local_day, starts_since};
-use crate::plan::placement::pool::outlook::{Assumption, Ending, HostOutlook};
-use crate::plan::placement::pool::own_hours::{OwnReason, own_reasons, own_stays};
 use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay, stays_indefinitely};
+use crate::plan::placement::pool::voters::candidates::{turns_are_safe, was_relieved_for_a_turn};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
@@ -378,7 +378,7 @@ fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::placement::pool::outlook::{ForeseenStay, Trust};
+    use crate::plan::outlook::{ForeseenStay, Trust};
 
     const POLICY: &str = "
 timezone: UTC

@@ -12,10 +12,10 @@ use spot_model::HostName;
 use spot_policy::Policy;
 use spot_policy::calendar::Opening;
 
-use super::outlook::settings::{ScheduleTerms, WindowCertainty};
-use super::outlook::{Assumption, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
-use super::stay::SHORTEST_VOTE_TURN;
+use super::host::{Assumption, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
+use super::settings::{ScheduleTerms, WindowCertainty};
 use crate::ledger::OnKind;
+use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
 use crate::reasons::schedule::is_remainder_too_short;
 
 /// The most windows of one schedule that are listed: one every five minutes for a month.

@@ -9,7 +9,7 @@ use spot_policy::Policy;
 use super::candidate::{CandidateState, VoterPriority};
 use super::wake_limits::WakeLimits;
 use super::{Course, FutureVoter, VoteOutlook};
-use crate::plan::placement::pool::own_hours::{OwnHours, OwnReason};
+use crate::plan::outlook::own_hours::{OwnHours, OwnReason};
 use crate::plan::placement::pool::stay::ExpectedStay;
 use crate::plan::placement::pool::voters::cost::{ReadyHost, Role};
 
