@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::{HostName, Vmid};
-use spot_planner::plan::Forecast;
+use spot_planner::plan::ImmobileGuest;
 
 use super::answers::{Answers, ChoiceKind, HostHours, Mover};
 use super::choices::{self, StopRisk, StuckGuest};
@@ -62,7 +62,7 @@ pub(super) fn find_possible(home: &Home, guests: &mut [StuckGuest]) {
 
 /// Whether the planner would do with a guest what a choice says. Only a guest that cannot migrate
 /// has a `forecast`.
-fn takes_effect(choice: ChoiceKind, forecast: Option<&Forecast>) -> bool {
+fn takes_effect(choice: ChoiceKind, forecast: Option<&ImmobileGuest>) -> bool {
     match choice {
         ChoiceKind::Keep => true,
         ChoiceKind::Stop => forecast.is_some_and(|forecast| forecast.stops),

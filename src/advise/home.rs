@@ -14,8 +14,8 @@ use spot_model::{
 };
 use spot_planner::detect::complete_backup_jobs;
 use spot_planner::ledger::Ledger;
-use spot_planner::plan::reports::forecast::for_guest;
-use spot_planner::plan::{Forecast, plan_without_journal};
+use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::{ImmobileGuest, plan_without_journal};
 use spot_planner::reasons::GuestPhase;
 use spot_planner::reasons::load::Thresholds;
 use spot_policy::text::{self, PolicyFile};
@@ -53,9 +53,9 @@ pub struct Home {
     pub(super) draft: Draft,
     pub(super) uses: BTreeMap<Vmid, GuestUse>,
     /// The guests that cannot migrate under that policy while they run.
-    pub(super) immobile: BTreeMap<Vmid, Forecast>,
+    pub(super) immobile: BTreeMap<Vmid, ImmobileGuest>,
     /// The guests that could not migrate if the policy had no rules for guests.
-    pub(super) obstacles: BTreeMap<Vmid, Forecast>,
+    pub(super) obstacles: BTreeMap<Vmid, ImmobileGuest>,
     /// Whether the present policy comes from an earlier advice.
     pub was_advised: bool,
     /// The hosts whose hours and `proven` stay as the present policy has them.
@@ -470,7 +470,7 @@ fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {
 }
 
 /// The guests that cannot migrate. Those that are stopped are judged as if they ran.
-pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, Forecast> {
+pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, ImmobileGuest> {
     let mut seen = seen.clone();
     for guest in seen.guests.values_mut().filter(|guest| !guest.template) {
         guest.status = RunState::Running;

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::{exactly, list, phrase};
 use spot_model::{HostName, Vmid};
-use spot_planner::plan::Forecast;
+use spot_planner::plan::ImmobileGuest;
 use spot_policy::{GuestRule, InUse};
 use spot_pve::SurveyedJob;
 
@@ -361,7 +361,7 @@ fn exposed_guests(
     moved: &BTreeSet<Vmid>,
     has_windows: bool,
 ) -> Vec<String> {
-    let is_exposed = |forecast: &&Forecast| {
+    let is_exposed = |forecast: &&ImmobileGuest| {
         let guest = forecast.guest;
         let stops = forecast.stops && forecast.host == *host && !moved.contains(&guest);
         if home.is_usually_stopped(guest) || !stops {

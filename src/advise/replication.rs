@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Observation};
-use spot_planner::plan::reports::forecast::migrates_to;
+use spot_planner::plan::reports::immobile_guests::migrates_to;
 use spot_planner::plan::{VoteOutlook, is_on_at, plan_without_journal};
 use spot_policy::Policy;
 use spot_pve::SurveyedJob;

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
-use spot_planner::plan::Forecast;
+use spot_planner::plan::ImmobileGuest;
 use spot_planner::plan::{VoteOutlook, voters_of_proposal};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
@@ -93,7 +93,7 @@ struct Summariser<'a> {
     home: &'a Home,
     advice: &'a WholeAdvice,
     mover: Mover,
-    forecasts: BTreeMap<Vmid, Forecast>,
+    forecasts: BTreeMap<Vmid, ImmobileGuest>,
     needs: Dependencies,
     hours: BTreeMap<&'a HostName, WeekHours>,
 }

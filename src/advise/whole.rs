@@ -1,7 +1,7 @@
 //! The whole advice for a home and the owner's answers, step by step.
 
 use spot_model::{HostName, Vmid};
-use spot_planner::plan::{CephOutlook, ceph_outlook};
+use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_planner::reasons::Blocked;
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
@@ -133,9 +133,9 @@ impl WholeAdvice {
 
     /// Why Ceph keeps `host` on until the owner changes something, if it does.
     pub(super) fn ceph_obstacle(&self, home: &Home, host: &HostName) -> Option<Blocked> {
-        match ceph_outlook(&self.policy, &home.findings.seen, host)? {
-            CephOutlook::KeepsOn(block) => Some(block),
-            CephOutlook::Spares | CephOutlook::NeedsForNow(_) => None,
+        match ceph_verdict(&self.policy, &home.findings.seen, host)? {
+            CephVerdict::KeepsOn(block) => Some(block),
+            CephVerdict::Spares | CephVerdict::NeedsForNow(_) => None,
         }
     }
 

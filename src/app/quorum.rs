@@ -20,7 +20,7 @@ use anyhow::Context;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_backend::RealClock;
-use spot_gate::{Bounds, QuorumOutlook};
+use spot_gate::{Bounds, QuorumVerdict};
 use spot_messages::{list, phrase};
 use spot_model::operation::Operation;
 use spot_model::quorum::disorder::{VoteProblem, recognise, written_device_votes};
@@ -442,8 +442,8 @@ impl<'a> QuorumContext<'a> {
 
     fn outcome_without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
         let off_hosts: BTreeSet<HostName> = hosts.iter().cloned().collect();
-        let outlook = if self.anything_known() { self.outlook(&off_hosts) } else { None };
-        let Some(outlook) = outlook else {
+        let verdict = if self.anything_known() { self.verdict(&off_hosts) } else { None };
+        let Some(verdict) = verdict else {
             anyhow::bail!(
                 "spot can read the votes neither from corosync nor from corosync.conf: {}",
                 self.gaps.join("; ")
@@ -458,13 +458,13 @@ impl<'a> QuorumContext<'a> {
             .filter(|host| self.seen.is_member(host) && !off_hosts.contains(*host))
             .collect();
 
-        let mut off = describe(hosts, &leaving, outlook, self.bounds.spare);
+        let mut off = describe(hosts, &leaving, verdict, self.bounds.spare);
         off.lost_with = self.foresight.as_ref().map(|now| failures(&now.without(&off_hosts)));
         Ok(off)
     }
 
     /// The smallest sets that must not be off together, and whether these are all. This gives the
-    /// same result as [`Self::outlook`], but for thousands of sets: objections to all of them and
+    /// same result as [`Self::verdict`], but for thousands of sets: objections to all of them and
     /// the members' data are evaluated only once.
     fn forbidden(&self, stoppable: &[HostName]) -> (Vec<BTreeSet<HostName>>, bool) {
         let under_way: Vec<&Operation> = self.under_way.iter().collect();
@@ -483,16 +483,16 @@ impl<'a> QuorumContext<'a> {
 
     /// The gate's decision on powering off `off_hosts`. If the gate cannot count the votes for lack
     /// of reports, the configured votes are filled in for display; its refusal still stands.
-    fn outlook(&self, off_hosts: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
+    fn verdict(&self, off_hosts: &BTreeSet<HostName>) -> Option<QuorumVerdict> {
         let under_way: Vec<&Operation> = self.under_way.iter().collect();
-        let outlook = spot_gate::outlook(off_hosts, &under_way, self.seen, &self.bounds)?;
-        if outlook.tally.is_some() {
-            return Some(outlook);
+        let verdict = spot_gate::quorum_verdict(off_hosts, &under_way, self.seen, &self.bounds)?;
+        if verdict.tally.is_some() {
+            return Some(verdict);
         }
 
         let weaker = Bounds { evidence: EvidenceKind::Configured, ..self.bounds.clone() };
-        let counted = spot_gate::outlook(off_hosts, &under_way, self.seen, &weaker)?;
-        Some(QuorumOutlook { tally: counted.tally, ..outlook })
+        let counted = spot_gate::quorum_verdict(off_hosts, &under_way, self.seen, &weaker)?;
+        Some(QuorumVerdict { tally: counted.tally, ..verdict })
     }
 }
 
@@ -537,12 +537,12 @@ fn device(evidence: &Evidence) -> Option<String> {
 fn describe(
     hosts: &[HostName],
     leaving: &BTreeSet<&HostName>,
-    outlook: QuorumOutlook,
+    verdict: QuorumVerdict,
     reserve: u32,
 ) -> PowerOffOutcome {
     let leaving = leaving.iter().map(|host| format!("{host} (drained)"));
     let names = list(hosts.iter().map(ToString::to_string).chain(leaving));
-    let QuorumOutlook { tally, against } = outlook;
+    let QuorumVerdict { tally, against } = verdict;
     let keeps = against.is_none();
     let against = against.map(|refusal| refusal.sentence).unwrap_or_default();
 

@@ -72,7 +72,7 @@ pub fn against_reboot(
 
 /// The result of the vote clauses for powering several hosts off together.
 #[derive(Clone, Debug, PartialEq)]
-pub struct QuorumOutlook {
+pub struct QuorumVerdict {
     /// The votes that would remain; `None` if they cannot be counted.
     pub tally: Option<VoteTally>,
     /// The first objection, which may be the votes themselves.
@@ -82,13 +82,13 @@ pub struct QuorumOutlook {
 /// Whether the cluster would keep its quorum without `hosts`, judged by the same clauses as a
 /// power-off. It is for information: it clears nothing and checks no other condition. `None` if
 /// `hosts` is empty.
-pub fn outlook(
+pub fn quorum_verdict(
     hosts: &BTreeSet<HostName>,
     under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
-) -> Option<QuorumOutlook> {
-    off_together(hosts, under_way, seen, bounds, |input| QuorumOutlook {
+) -> Option<QuorumVerdict> {
+    off_together(hosts, under_way, seen, bounds, |input| QuorumVerdict {
         tally: clauses::what_would_stay(input, clauses::counted(seen).as_ref()),
         against: judge(&about_votes, input).map(|objection| objection.refusal),
     })
@@ -112,8 +112,8 @@ fn about_counting(clause: &Clause) -> bool {
     clause.topic == Topic::Counting
 }
 
-/// The objection to every [`outlook`], whichever hosts leave: the clauses about counting, without
-/// the votes.
+/// The objection to every [`quorum_verdict`], whichever hosts leave: the clauses about counting,
+/// without the votes.
 pub fn against_all(
     any_host: &HostName,
     under_way: &[&Operation],
@@ -127,9 +127,9 @@ pub fn against_all(
     .flatten()
 }
 
-/// A function that gives only the tally of an [`outlook`], cheap enough for thousands of sets
-/// because the members' evidence is gathered once. The tally alone decides only if [`against_all`]
-/// found nothing.
+/// A function that gives only the tally of a [`quorum_verdict`], cheap enough for thousands of
+/// sets because the members' evidence is gathered once. The tally alone decides only if
+/// [`against_all`] found nothing.
 pub fn remaining_votes<'a>(
     under_way: &'a [&'a Operation],
     seen: &'a Observation,

@@ -39,7 +39,9 @@ use spot_model::request::{Move, Request};
 use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
 
 use self::ahead::against_its_power_off;
-pub use self::ahead::{QuorumOutlook, against_all, against_reboot, outlook, remaining_votes};
+pub use self::ahead::{
+    QuorumVerdict, against_all, against_reboot, quorum_verdict, remaining_votes,
+};
 
 /// The guest in which the QDevice's server runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

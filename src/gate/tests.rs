@@ -1339,8 +1339,8 @@ fn no_outlook_is_good_if_a_vote_clause_would_refuse() {
         refusing.insert(clause);
         let under_way: Vec<&Operation> = world.under_way.iter().collect();
         let alone = BTreeSet::from([host("host3")]);
-        let outlook = super::outlook(&alone, &under_way, &world.seen, &world.bounds);
-        let against = outlook.expect("there are hosts").against.map(|refusal| refusal.clause);
+        let verdict = super::quorum_verdict(&alone, &under_way, &world.seen, &world.bounds);
+        let against = verdict.expect("there are hosts").against.map(|refusal| refusal.clause);
         assert_eq!(against, Some(clause));
 
         let all = super::against_all(&host("host3"), &under_way, &world.seen, &world.bounds);
@@ -1365,41 +1365,41 @@ fn no_outlook_is_good_if_a_vote_clause_would_refuse() {
 #[test]
 fn an_outlook_equals_the_result_of_the_vote_clauses() {
     let world = power_off();
-    let outlook = |world: &World, hosts: &[&str]| {
+    let verdict = |world: &World, hosts: &[&str]| {
         let hosts: BTreeSet<_> = hosts.iter().map(|name| host(name)).collect();
         let remaining_votes = super::remaining_votes(&[], &world.seen, &world.bounds)(&hosts);
-        let outlook =
-            super::outlook(&hosts, &[], &world.seen, &world.bounds).expect("there are hosts");
-        assert_eq!(outlook.tally, remaining_votes);
+        let verdict = super::quorum_verdict(&hosts, &[], &world.seen, &world.bounds)
+            .expect("there are hosts");
+        assert_eq!(verdict.tally, remaining_votes);
 
         let first = hosts.first().expect("there are hosts");
         let all = super::against_all(first, &[], &world.seen, &world.bounds);
         let votes_suffice = remaining_votes.is_some_and(|tally| tally.keeps(world.bounds.spare));
-        assert_eq!(all.is_none() && votes_suffice, outlook.against.is_none());
+        assert_eq!(all.is_none() && votes_suffice, verdict.against.is_none());
 
         (
-            outlook.tally.map(|tally| (tally.remaining, tally.credit, tally.needed)),
-            outlook.against.map(|refusal| refusal.code),
+            verdict.tally.map(|tally| (tally.remaining, tally.credit, tally.needed)),
+            verdict.against.map(|refusal| refusal.code),
         )
     };
 
-    assert_eq!(outlook(&world, &["host3"]), (Some((4, 0, 3)), None));
-    assert_eq!(outlook(&world, &["host2", "host3"]), (Some((3, 0, 3)), None));
-    assert_eq!(outlook(&world, &["host1"]), (Some((2, 0, 3)), Some("votes")));
+    assert_eq!(verdict(&world, &["host3"]), (Some((4, 0, 3)), None));
+    assert_eq!(verdict(&world, &["host2", "host3"]), (Some((3, 0, 3)), None));
+    assert_eq!(verdict(&world, &["host1"]), (Some((2, 0, 3)), Some("votes")));
     let all = ["host1", "host2", "host3"];
-    assert_eq!(outlook(&world, &all), (Some((0, 0, 3)), Some("votes")));
+    assert_eq!(verdict(&world, &all), (Some((0, 0, 3)), Some("votes")));
 
     let lowered = changed(power_off(), |w| w.each_evidence(|view| view.expected = 3));
-    assert_eq!(outlook(&lowered, &["host3"]), (Some((4, 0, 3)), Some("expected_lowered")));
+    assert_eq!(verdict(&lowered, &["host3"]), (Some((4, 0, 3)), Some("expected_lowered")));
 
     let mut silent = power_off();
     silent.seen.answers.remove(&Question::Evidence(host("host2")));
-    assert_eq!(outlook(&silent, &["host3"]), (None, Some("evidence")));
+    assert_eq!(verdict(&silent, &["host3"]), (None, Some("evidence")));
 
     silent.bounds.evidence = EvidenceKind::Configured;
     silent.answer(Question::ConfiguredVotes, configured(3, 4));
     silent.bounds.device_votes = Some(4);
-    assert_eq!(outlook(&silent, &["host3"]), (Some((4, 0, 5)), Some("votes")));
+    assert_eq!(verdict(&silent, &["host3"]), (Some((4, 0, 5)), Some("votes")));
 
-    assert!(super::outlook(&BTreeSet::new(), &[], &world.seen, &world.bounds).is_none());
+    assert!(super::quorum_verdict(&BTreeSet::new(), &[], &world.seen, &world.bounds).is_none());
 }

@@ -22,7 +22,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-pub use constraints::inhibit::ceph::{CephOutlook, ceph_outlook};
+pub use constraints::inhibit::ceph::{CephVerdict, ceph_verdict};
 pub use constraints::needs::fault_of_needs;
 use constraints::{copies, harm, rights, target};
 use context::PlanDraft;
@@ -41,11 +41,11 @@ pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 pub use recent_objections::RecentObjections;
-pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
+pub use reports::immobile_guests::ImmobileGuest;
 pub use reports::missed_backups::{is_on_at, missed, moved_from_node, sleeps_through};
 pub use reports::outcome::GuestOutcome;
-use reports::{forecast, outage, outcome, overdue};
+use reports::{immobile_guests, outage, outcome, overdue};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Mac, Moment, Observation, ObservationPart, Question, RunState, Vmid};
@@ -133,7 +133,7 @@ pub struct Reports {
     /// The planned wakes ahead of the next windows.
     pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
-    pub forecasts: Vec<Forecast>,
+    pub forecasts: Vec<ImmobileGuest>,
     pub vote_outlook: VoteOutlook,
     /// When hosts are next on for a scrub or a renewal.
     pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
@@ -392,7 +392,7 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
     collected.add(harm::report(ctx).into_iter().collect());
     collected.blocked.extend(outage::report(ctx, &collected.blocked));
 
-    plan.reports.forecasts = forecast::look_ahead(ctx);
+    plan.reports.forecasts = immobile_guests::look_ahead(ctx);
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
     collected.entries.extend(hosts::undone::abandoned_drains(
         ctx,
@@ -427,7 +427,7 @@ pub fn outcomes(
 pub fn outlasts_lease(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> Option<String> {
     let draft =
         new_draft(facts.policy, facts.seen, facts.ledger, facts.now, &PreviousTurn::default());
-    forecast::outlasts_lease(&draft.context().cached_only(), draft.guest(guest)?, host)
+    immobile_guests::outlasts_lease(&draft.context().cached_only(), draft.guest(guest)?, host)
 }
 
 /// The work that a reboot of `host` would interrupt, if any, and the questions whose answers are

@@ -47,7 +47,7 @@ pub use energy::{EnergyView, MonthView};
 pub use escaping::{escaped, needs_escape};
 use guests::guests;
 pub use guests::{
-    ForecastView, GuestLeaseView, GuestRuleView, GuestView, OtherwiseCode, RunCode,
+    GuestLeaseView, GuestRuleView, GuestView, ImmobileGuestView, OtherwiseCode, RunCode,
     StoppedBySpotView, stopped_guests, templates,
 };
 pub use history::{EntryView, History};
@@ -141,7 +141,7 @@ pub struct Status {
     pub holds: Vec<BlockView>,
     /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
     #[serde(default)]
-    pub forecasts: Vec<ForecastView>,
+    pub forecasts: Vec<ImmobileGuestView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub night: Vec<CarrierView>,
@@ -321,7 +321,7 @@ impl Status {
             problems: Vec::new(),
             solved: Vec::new(),
             holds: plan.blocked.iter().map(BlockView::from).collect(),
-            forecasts: plan.reports.forecasts.iter().map(ForecastView::from).collect(),
+            forecasts: plan.reports.forecasts.iter().map(ImmobileGuestView::from).collect(),
             night: plan
                 .carried_over
                 .pool

@@ -188,7 +188,7 @@ impl<S: Backend> Service<S> {
         submission: &Submission,
         seen: &Observation,
         now: Moment,
-    ) -> Result<(Accepted, Option<Forecast>), CommandReply> {
+    ) -> Result<(Accepted, Option<StateAfterCommand>), CommandReply> {
         let command = &submission.command;
         let requester = Requester { by: &submission.by, confirmed: submission.confirmed };
         let context = self.context(seen, now);
@@ -322,7 +322,7 @@ impl<S: Backend> Service<S> {
             return Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends });
         };
 
-        let Forecast { ledger, previous_turn, plan, published } = forecast;
+        let StateAfterCommand { ledger, previous_turn, plan, published } = forecast;
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
             let mut effect =
@@ -347,7 +347,7 @@ impl<S: Backend> Service<S> {
         entries: &[Entry],
         seen: &Observation,
         now: Moment,
-    ) -> Result<Forecast, CommandReply> {
+    ) -> Result<StateAfterCommand, CommandReply> {
         let ledger = self.context(seen, now).ledger_after(entries).map_err(|fault| {
             CommandReply::refused(
                 format!("this conflicts with an operation in progress: {fault}"),
@@ -362,7 +362,7 @@ impl<S: Backend> Service<S> {
         let mut published = self.describe(&plan, seen, &ledger, now);
         // The observation may be older than the command.
         published.status.at = now.civil;
-        Ok(Forecast { ledger, previous_turn, plan, published })
+        Ok(StateAfterCommand { ledger, previous_turn, plan, published })
     }
 }
 
@@ -414,7 +414,7 @@ fn journal_refusal(fault: &JournalError) -> CommandReply {
 }
 
 /// The state after a command that is not journaled yet.
-struct Forecast {
+struct StateAfterCommand {
     ledger: Ledger,
     previous_turn: PreviousTurn,
     plan: Plan,

@@ -20,8 +20,8 @@ use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
 use spot_planner::ledger::GuestRecord;
-use spot_planner::plan::reports::forecast::for_guest;
-use spot_planner::plan::{Forecast, PlanContext, fault_of_needs, plan_without_journal};
+use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::{ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal};
 use spot_planner::reasons::storage::served_by_guest;
 use spot_planner::reasons::{Guest, GuestPhase};
 use spot_policy::Policy;
@@ -209,7 +209,7 @@ impl ClusterComparison {
             self.gaps.push(gap.unwrap_or_else(|| {
                 format!("the configuration of guest {vmid} could not be read in time")
             }));
-        } else if let Some(Forecast { why, consequence, .. }) = for_guest(ctx, guest) {
+        } else if let Some(ImmobileGuest { why, consequence, .. }) = for_guest(ctx, guest) {
             self.stuck.push(StuckGuest {
                 guest: found,
                 why: format!("it {why}"),

@@ -6,7 +6,7 @@ use serde::Serialize;
 use spot_messages::list;
 use spot_model::{HostName, RunState};
 use spot_planner::status::{
-    BlockPlace, BlockView, ForecastView, GuestView, ModeCode, OperationView, OtherwiseCode,
+    BlockPlace, BlockView, GuestView, ImmobileGuestView, ModeCode, OperationView, OtherwiseCode,
     Problem, RunCode, Status,
 };
 
@@ -29,7 +29,7 @@ pub(super) struct GuestReport<'s> {
     holds: Vec<BlockView>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     problems: Vec<Problem>,
-    forecasts: Vec<ForecastView>,
+    forecasts: Vec<ImmobileGuestView>,
 }
 
 /// `name` is a guest's number or its name in PVE.

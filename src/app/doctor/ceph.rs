@@ -1,7 +1,7 @@
 //! Whether Ceph will let the hosts sleep that run its daemons.
 
 use spot_model::{Observation, Question, Tier};
-use spot_planner::plan::{CephOutlook, ceph_outlook};
+use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_policy::{HostSettings, Inhibitor, Policy};
 
 use super::{DoctorContext, DoctorFindings, FindingState};
@@ -12,11 +12,11 @@ pub(super) fn ceph(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     for host in doctor.hosts_that_may_sleep() {
         let how = format!("Ceph's status and flags, and its ok-to-stop for each daemon of {host}");
         let mut results = findings.start("ceph", how);
-        match ceph_outlook(policy, &doctor.seen, host) {
-            Some(CephOutlook::Spares) => {
+        match ceph_verdict(policy, &doctor.seen, host) {
+            Some(CephVerdict::Spares) => {
                 results.good(format!("Ceph lets {host} sleep while its other hosts are on"));
             }
-            Some(CephOutlook::NeedsForNow(block) | CephOutlook::KeepsOn(block)) => {
+            Some(CephVerdict::NeedsForNow(block) | CephVerdict::KeepsOn(block)) => {
                 results.add_block(FindingState::Warning, block);
             }
             None => {}

@@ -2,9 +2,9 @@
 
 pub(super) mod ceph;
 pub mod checks;
-pub mod forecast;
 pub(super) mod guest_use;
 pub mod hibernated_backups;
+pub mod immobile_guests;
 pub(super) mod lost_backups;
 pub(super) mod missed_backups;
 pub(super) mod outage;

@@ -12,7 +12,7 @@ use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
-use crate::plan::{Forecast, GuestUse, Plan};
+use crate::plan::{GuestUse, ImmobileGuest, Plan};
 use crate::reasons::GuestPhase;
 use crate::reasons::dependencies::Dependencies;
 use crate::reasons::facts::is_pbs;
@@ -172,7 +172,8 @@ impl GuestLeaseView {
 
 /// A guest that cannot migrate, and what will happen to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ForecastView {
+#[schemars(rename = "ForecastView")] // its name in the released schemas
+pub struct ImmobileGuestView {
     pub guest: Vmid,
     pub host: HostName,
     /// `has a PCI device (hostpci0)`
@@ -189,9 +190,9 @@ pub struct ForecastView {
     pub stays: bool,
 }
 
-impl From<&Forecast> for ForecastView {
-    fn from(forecast: &Forecast) -> ForecastView {
-        ForecastView {
+impl From<&ImmobileGuest> for ImmobileGuestView {
+    fn from(forecast: &ImmobileGuest) -> ImmobileGuestView {
+        ImmobileGuestView {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.to_string(),

@@ -7,7 +7,7 @@ use spot_model::{HostName, Tier, Vmid};
 use spot_policy::GuestTraits;
 
 use super::hosts::StatusInputs;
-use super::{ForecastView, HostView, Status};
+use super::{HostView, ImmobileGuestView, Status};
 use crate::plan::Carrier;
 use crate::reasons::{Blocked, CarriedGuests};
 
@@ -51,7 +51,7 @@ impl Status {
     pub fn guests_without_rule<'s>(
         &'s self,
         host: &'s HostView,
-    ) -> impl Iterator<Item = (&'s ForecastView, &'s str)> {
+    ) -> impl Iterator<Item = (&'s ImmobileGuestView, &'s str)> {
         self.forecasts
             .iter()
             .filter(|forecast| forecast.host == host.name && host.switchable())
@@ -64,7 +64,7 @@ impl Status {
         let mut causes: Vec<CarrierView> = self
             .guests_without_rule(host)
             .filter(|(forecast, _)| !self.reports_staying(forecast.guest))
-            .map(|(ForecastView { guest, host, why, .. }, remedy)| CarrierView {
+            .map(|(ImmobileGuestView { guest, host, why, .. }, remedy)| CarrierView {
                 host: host.clone(),
                 guests: vec![*guest],
                 sentence: format!("guest {guest} keeps {host} on, because it {why}"),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use spot_messages::{ModeCode, Purpose};
 use spot_model::HostName;
 
-use super::{BlockView, CarrierView, ForecastView, Status, VERSION, WakeAheadView};
+use super::{BlockView, CarrierView, ImmobileGuestView, Status, VERSION, WakeAheadView};
 use crate::plan::Plan;
 
 /// `spot plan`: the moves of the last turn, and what blocks the others.
@@ -22,7 +22,7 @@ pub struct PlanView {
     pub ahead: Vec<WakeAheadView>,
     pub holds: Vec<BlockView>,
     #[serde(default)]
-    pub forecasts: Vec<ForecastView>,
+    pub forecasts: Vec<ImmobileGuestView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub night: Vec<CarrierView>,

@@ -12,7 +12,7 @@ use spot_planner::plan::hosts::coming_sleeps::{
 };
 use spot_planner::status::week::time_words;
 use spot_planner::status::{
-    BlockView, ForecastView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
+    BlockView, GuestView, HostView, ImmobileGuestView, ModeCode, OtherwiseCode, ReasonView, Status,
 };
 
 use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, event_alert};
@@ -37,7 +37,7 @@ enum Prospect<'s> {
     /// Its power-off would have to wait for this block.
     MayWait(BlockView),
     /// One of its guests cannot leave.
-    GuestStays(&'s ForecastView),
+    GuestStays(&'s ImmobileGuestView),
 }
 
 /// A power-off that is due to be announced.
@@ -288,7 +288,7 @@ impl<'s> Announcement<'s> {
                 "{name} is not needed after {until}, but its power-off may have to wait: {}",
                 block.sentence
             )),
-            Prospect::GuestStays(ForecastView { sentence, remedy, .. }) => Wording {
+            Prospect::GuestStays(ImmobileGuestView { sentence, remedy, .. }) => Wording {
                 sentence: format!("{name} is due to be powered off at {until}, but {sentence}"),
                 remedy: remedy.clone().unwrap_or_else(|| {
                     format!(

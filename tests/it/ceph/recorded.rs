@@ -11,7 +11,7 @@ use spot_backend::{Backend, Call, Reply, Transport, TransportError};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Ledger};
-use spot_planner::plan::{CephOutlook, ceph_outlook};
+use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_policy::text::must_read;
 use spot_pve::PveBackend;
 use spot_sim::World;
@@ -121,11 +121,11 @@ fn each_state_lets_a_host_sleep_or_names_the_cause() {
         ("failure-domain-osd", "host3", "spares"),
     ] {
         let host = HostName::from(host);
-        let verdict = match ceph_outlook(&must_read(POLICY), &observe(state, &host), &host).unwrap()
+        let verdict = match ceph_verdict(&must_read(POLICY), &observe(state, &host), &host).unwrap()
         {
-            CephOutlook::Spares => "spares".to_owned(),
-            CephOutlook::NeedsForNow(block) => format!("for now: {}", block.sentence),
-            CephOutlook::KeepsOn(block) => {
+            CephVerdict::Spares => "spares".to_owned(),
+            CephVerdict::NeedsForNow(block) => format!("for now: {}", block.sentence),
+            CephVerdict::KeepsOn(block) => {
                 format!("keeps on: {}; {}", block.sentence, block.remedy)
             }
         };

@@ -2,7 +2,7 @@
 
 use spot_messages::{BlockCode, Text};
 use spot_planner::status::{
-    BlockView, BookingView, CarrierView, ForecastView, GuestView, HostView, OperationView,
+    BlockView, BookingView, CarrierView, GuestView, HostView, ImmobileGuestView, OperationView,
     OtherwiseCode, Problem, Purpose, PurposeCode, VoterView,
 };
 
@@ -131,8 +131,12 @@ pub fn remedy_line(console: &Console, remedy: &Text) -> String {
 
 /// What happens to the guests that will not migrate when a window opens or closes. The cause is left
 /// out for those of `guests` that are meant to stop with their host.
-pub fn forecasts(console: &Console, forecasts: &[ForecastView], guests: &[GuestView]) -> String {
-    let row = |forecast: &ForecastView| {
+pub fn forecasts(
+    console: &Console,
+    forecasts: &[ImmobileGuestView],
+    guests: &[GuestView],
+) -> String {
+    let row = |forecast: &ImmobileGuestView| {
         let is_intended = guests
             .iter()
             .find(|guest| guest.vmid == forecast.guest)
@@ -142,7 +146,7 @@ pub fn forecasts(console: &Console, forecasts: &[ForecastView], guests: &[GuestV
                     && matches!(rule.otherwise, OtherwiseCode::ShutDown | OtherwiseCode::Hibernate)
             });
 
-        let ForecastView { then, why, .. } = forecast;
+        let ImmobileGuestView { then, why, .. } = forecast;
         // The guest's name stands in front of it.
         let then = then.strip_prefix("it ").unwrap_or(then);
         let words = if is_intended { then.to_owned() } else { format!("{then}. It {why}") };

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::BackupJob;
 
-use super::forecast::for_guest;
+use super::immobile_guests::for_guest;
 use super::missed_backups::{NEAR_HORIZON, WARNED_AHEAD, is_held_off, sleeps_through};
 use crate::plan::constraints::rules::pve_hibernates;
 use crate::plan::context::{PlanContext, StageOutput};

@@ -14,7 +14,7 @@ use spot_messages::list;
 use spot_model::{BackupJob, HostName, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
-use super::forecast::for_guest;
+use super::immobile_guests::for_guest;
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};

@@ -18,7 +18,7 @@ const CEPH_NOTICES_LOSS_WITHIN: Duration = Duration::from_secs(30);
 
 /// What Ceph will say to a later sleep of a host, judged by what it says now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CephOutlook {
+pub enum CephVerdict {
     Spares,
     /// It needs the host while another one is off, or until its recovery has ended.
     NeedsForNow(Blocked),
@@ -27,7 +27,7 @@ pub enum CephOutlook {
 }
 
 /// `None` if `host` has no daemon of Ceph, if that was not read, or if its policy ignores Ceph.
-pub fn ceph_outlook(policy: &Policy, seen: &Observation, host: &HostName) -> Option<CephOutlook> {
+pub fn ceph_verdict(policy: &Policy, seen: &Observation, host: &HostName) -> Option<CephVerdict> {
     let settings = policy.host(host)?;
     let ceph = seen.ceph(host)?;
     if ceph.daemons.is_empty() || settings.uninhibited.contains(&Inhibitor::Ceph) {
@@ -37,10 +37,10 @@ pub fn ceph_outlook(policy: &Policy, seen: &Observation, host: &HostName) -> Opt
     let may_pass = ceph.status.recovering_pgs > 0 || absent_hosts(seen, ceph).next().is_some();
     let flag = if settings.before_off.is_empty() { missing_flag(seen, host, ceph) } else { None };
     Some(match (objection(seen, host, ceph), flag) {
-        (Some(objection), _) if !may_pass => CephOutlook::KeepsOn(objection),
-        (_, Some(flag)) => CephOutlook::KeepsOn(flag),
-        (Some(objection), None) => CephOutlook::NeedsForNow(objection),
-        (None, None) => CephOutlook::Spares,
+        (Some(objection), _) if !may_pass => CephVerdict::KeepsOn(objection),
+        (_, Some(flag)) => CephVerdict::KeepsOn(flag),
+        (Some(objection), None) => CephVerdict::NeedsForNow(objection),
+        (None, None) => CephVerdict::Spares,
     })
 }
 

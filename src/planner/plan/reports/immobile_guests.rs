@@ -1,5 +1,5 @@
-//! Forecasts: which guests will not migrate when their host goes to sleep, or when the host they
-//! prefer wakes, and what happens to them instead.
+//! Which guests will not migrate when their host goes to sleep, or when the host they prefer wakes,
+//! and what happens to them instead.
 //!
 //! A guest's configuration is read shortly before a window opens or closes on its host or on the
 //! one it prefers, and kept. Until then it costs no requests; `spot check --live` reads them all.
@@ -32,7 +32,7 @@ const START_TAKES: Duration = Duration::from_secs(30);
 
 /// A guest that will not migrate, and what happens to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Forecast {
+pub struct ImmobileGuest {
     pub guest: Vmid,
     pub kind: GuestKind,
     pub host: HostName,
@@ -45,7 +45,7 @@ pub struct Forecast {
     pub remedy: Option<String>,
 }
 
-impl Forecast {
+impl ImmobileGuest {
     /// `vm 201 has a PCI device (hostpci0): it will be shut down when host3 turns off`.
     pub fn sentence(&self) -> String {
         format!("{} {} {}: {}", self.kind, self.guest, self.why, self.consequence)
@@ -98,7 +98,7 @@ impl Fate {
 }
 
 /// The forecast for a guest that has a reason to migrate some day and cannot.
-pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
+pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGuest> {
     if !may_have_to_move(ctx.policy, guest) {
         return None;
     }
@@ -127,7 +127,15 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
         Some(_) | None => fate.sentence(&host),
     };
 
-    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops, remedy })
+    Some(ImmobileGuest {
+        guest: guest.vmid,
+        kind: guest.kind,
+        host,
+        why,
+        consequence,
+        stops,
+        remedy,
+    })
 }
 
 /// Whether `spot` will migrate a guest to `host` some day while it runs, as far as is known.
@@ -185,7 +193,7 @@ fn targets<'a>(
 }
 
 /// Every guest that will not migrate. Missing facts are asked for.
-pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
+pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<ImmobileGuest> {
     let hosts_near_edge: BTreeSet<&HostName> =
         ctx.policy.hosts().keys().filter(|host| edge_is_near(ctx, host)).collect();
 
