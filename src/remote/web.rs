@@ -37,6 +37,7 @@ mod monitors;
 mod now;
 mod overview;
 mod page;
+mod policy_editing;
 mod probe;
 mod problem_titles;
 mod problems;
@@ -67,6 +68,7 @@ pub use hooks::PushHook;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 pub use metrics::{CountersFn, ProcessCounters};
+pub use policy_editing::PolicyEditing;
 pub use socket::{bind, bind_when_available};
 use spot_backend::Secret;
 use spot_planner::status::week::Week;
@@ -149,6 +151,7 @@ struct WebState {
     pushes: OnceLock<PushHook>,
     doors: OnceLock<Doors>,
     api: OnceLock<Api>,
+    policy_editing: OnceLock<PolicyEditing>,
     health: monitors::HealthTracker,
     /// Set by a reload to the page that answers instead; to `None` if spot.yaml no longer has one.
     successor: OnceLock<Option<Web>>,
@@ -225,6 +228,7 @@ impl Web {
             pushes: OnceLock::new(),
             doors: OnceLock::new(),
             api: OnceLock::new(),
+            policy_editing: OnceLock::new(),
             health: monitors::HealthTracker::default(),
             successor: OnceLock::new(),
         };
@@ -247,6 +251,12 @@ impl Web {
     /// Opens `/api/v1` to its tokens.
     pub fn with_api(self, api: Api) -> Web {
         let _ = self.state.api.set(api);
+        self
+    }
+
+    /// Tells the pages how the policy is changed. Without this they name a plain `spot edit`.
+    pub fn with_policy_editing(self, editing: PolicyEditing) -> Web {
+        let _ = self.state.policy_editing.set(editing);
         self
     }
 

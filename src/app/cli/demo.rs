@@ -106,7 +106,16 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
 
     let (mailbox, submissions) = mpsc::channel(MAILBOX_SIZE);
     if let Some(((listen, folder), past_week)) = args.page.zip(folder.as_ref()).zip(past_week) {
-        let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone, past_week);
+        let policies = args.policies.clone().unwrap_or_else(|| folder.policies());
+        let page = page::open(
+            listen,
+            folder,
+            &policies,
+            &service,
+            mailbox.clone(),
+            &script.zone,
+            past_week,
+        );
         tokio::task::spawn_local(page.await?);
     } else {
         // This switches the skipping of idle turns on. A page needs a clock that runs evenly.

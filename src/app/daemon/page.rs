@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
+use spot_io::policy_source::PolicyOrigin;
 use spot_pve::Secret;
 use spot_remote::control::ControlServer;
 use spot_remote::web;
@@ -12,7 +13,7 @@ use tokio::task::JoinSet;
 
 use crate::config::{Config, PageConfig};
 use crate::connect;
-use crate::terminal::parse;
+use crate::terminal::{hints, parse};
 
 /// The listeners of the web page and of the doors. Open connections are tasks of their own, and go
 /// on when the listeners are replaced.
@@ -66,8 +67,9 @@ pub fn serve(
     if let Some(page) = &config.page {
         let journal = connect::journal_path(config);
         let listen = page.listen;
-        let page =
-            self::page(page, journal, control, process_counters, pushes, tokens).with_doors(doors);
+        let page = self::page(page, journal, control, process_counters, pushes, tokens)
+            .with_doors(doors)
+            .with_policy_editing(policy_editing(config));
         served.web = Some(page.clone());
         served.listeners.spawn_local(async move {
             page.serve(web::bind_when_available(listen, &faults).await).await;
@@ -76,6 +78,20 @@ pub fn serve(
         tracing::warn!("`policies.hook` needs the web server, but spot.yaml has no `page`");
     }
     served
+}
+
+/// What the web UI says about changing the policy.
+pub fn policy_editing(config: &Config) -> web::PolicyEditing {
+    match &config.policies {
+        PolicyOrigin::Folder(_) => {
+            web::PolicyEditing::Directory { command: hints::adapt_commands("spot edit") }
+        }
+        PolicyOrigin::Branch(branch) => web::PolicyEditing::Git {
+            repository: branch.repository(),
+            branch: branch.name().to_owned(),
+            path: hints::quoted(branch.path()),
+        },
+    }
 }
 
 /// The page, ready to be served.

@@ -146,7 +146,9 @@ impl<C: Clock> Parts<C> {
         look_up_names(new);
         let links = &self.links;
 
-        if (&old.page, &old.doors, &old.hook) != (&new.page, &new.doors, &new.hook) {
+        if (&old.page, &old.doors, &old.hook) != (&new.page, &new.doors, &new.hook)
+            || page::policy_editing(old) != page::policy_editing(new)
+        {
             self.page.replace(|tokens| links.page(new, tokens)).await;
         }
 

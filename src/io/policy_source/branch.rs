@@ -173,6 +173,15 @@ impl Branch {
         format!("branch {} of {url}{separator}{}", self.name, self.path)
     }
 
+    /// The address of the repository, without anything that may be a login.
+    pub fn repository(&self) -> String {
+        self.url.to_string()
+    }
+
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
     pub fn path(&self) -> &str {
         if self.path.is_empty() { "." } else { &self.path }
     }

@@ -1,19 +1,17 @@
 //! The coming windows by day with their Skip buttons, and the doors that can wake a host in
 //! between.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::civil::Date;
 use maud::{Markup, html};
-use spot_messages::list;
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{Agenda, WindowView, escaped};
 
-use super::bookings;
 use super::buttons::start_anyway;
 use super::page::PageContext;
+use super::{bookings, policy_editing};
 
 /// The list is folded after the day on which it reaches this many windows.
 const VISIBLE: usize = 14;
@@ -56,8 +54,8 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
                         (by_day(ctx, later, backup))
                     }
                 }
-                (where_to_edit(ctx, &coming))
             }
+            (policy_editing::how_to_change(ctx, "the regular hours"))
             @for door in ctx.status().doors.iter().filter(|door| door.host.is_some()) {
                 p.small {
                     (ctx.localise(&door.describe())) "."
@@ -105,17 +103,6 @@ fn by_day(ctx: &PageContext<'_>, windows: &[&WindowView], backup: Option<Duratio
                 ul.rows { @for window in windows { (row(ctx, window, backup)) } }
             }
         }
-    }
-}
-
-fn where_to_edit(ctx: &PageContext<'_>, windows: &[&WindowView]) -> Markup {
-    let files: BTreeSet<_> = windows
-        .iter()
-        .filter_map(|window| ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy))
-        .map(|file| escaped(file))
-        .collect();
-    html! {
-        @if !files.is_empty() { p.small { "To change the regular hours, edit " (list(&files)) "." } }
     }
 }
 

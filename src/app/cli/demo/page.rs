@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc, watch};
 
 use super::past_week::{self, PastWeek};
-use crate::terminal::{output, parse};
+use crate::terminal::{hints, output, parse};
 
 const PASSWORD: &str = "demo";
 /// Turns are at most this far apart while something is in progress.
@@ -80,6 +80,11 @@ impl JournalFolder {
     pub fn journal(&self) -> PathBuf {
         self.0.join("journal.db")
     }
+
+    /// The policy directory of a demo without `--policies`.
+    pub fn policies(&self) -> PathBuf {
+        self.0.join("policies")
+    }
 }
 
 impl Drop for JournalFolder {
@@ -100,6 +105,7 @@ impl Drop for JournalFolder {
 pub async fn open<S: Backend>(
     listen: SocketAddr,
     folder: &JournalFolder,
+    policies: &Path,
     service: &Service<S>,
     mailbox: mpsc::Sender<Submission>,
     zone: &TimeZone,
@@ -146,7 +152,14 @@ pub async fn open<S: Backend>(
          {program} history --week"
     ));
 
-    Ok(Web::new(feed, settings).with_api(api).serve(listener))
+    let editing = web::PolicyEditing::Demo { command: edit_command(policies) };
+    Ok(Web::new(feed, settings).with_api(api).with_policy_editing(editing).serve(listener))
+}
+
+/// `spot edit DIR`. The path is absolute, because the command is typed in another terminal.
+fn edit_command(policies: &Path) -> String {
+    let policies = std::path::absolute(policies).unwrap_or_else(|_| policies.to_owned());
+    format!("{} edit {}", super::program(), hints::quoted(&policies.to_string_lossy()))
 }
 
 /// The API, through which the command line reaches the demo's service.
