@@ -141,6 +141,8 @@ codes! {
         Maintenance "maintenance"
         MinOff "min_off"
         MinOn "min_on"
+        MqttLoginRefused "mqtt_login_refused"
+        MqttUnreachable "mqtt_unreachable"
         NeededNotReady "needed_not_ready"
         NeedsCircle "needs_circle"
         NeedsMismatch "needs_mismatch"

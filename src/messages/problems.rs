@@ -125,6 +125,9 @@ impl BlockCode {
             ChannelFailing => warning(Service, AT_ONCE).with(&[Local]),
             ServiceCrashing => warning(Service, AT_ONCE).fault(Always).with(&[Local]),
             DeadManFailing => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Local, FullDelay]),
+            MqttLoginRefused => warning(Service, AT_ONCE).with(&[Local]),
+            // The broker may run in a guest that sleeps.
+            MqttUnreachable => remark(Service, TRANSIENT_FAULT_GRACE).with(&[Local, FullDelay]),
             NotListening => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Local]),
             RightMissing => warning(Service, TRANSIENT_FAULT_GRACE).fault(WhenArmed),
             SignalUnread => warning(Service, TRANSIENT_FAULT_GRACE).with(&[LoggedOnce]),
@@ -176,6 +179,7 @@ impl BlockCode {
             | PolicyRefused | PolicyUnreached | PoolHidden | ServiceCrashing | Trouble | Unseen => {
                 Subject::Cluster
             }
+            MqttLoginRefused | MqttUnreachable => Subject::Cluster,
             BackupFailed | BackupHeldOff | BackupLost | BackupMissed | BackupSoon
             | ChannelFailing | Door | DoorAddressTaken | DoorAddressWrong | DoorInVain
             | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown

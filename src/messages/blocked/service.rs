@@ -55,6 +55,16 @@ pub(super) const ROWS: &[Row] = &[
         "check the monitor, and `dead_man` in spot.yaml",
     ),
     (
+        "mqtt_login_refused",
+        "Home Assistant's MQTT broker refuses spot's login",
+        "check `user` and `password` under `home_assistant` in spot.yaml, and that the broker has this user; then run `systemctl restart spot`",
+    ),
+    (
+        "mqtt_unreachable",
+        "Home Assistant's MQTT broker cannot be reached: {why}",
+        "this is normal while the broker's host is off; otherwise check the broker, and `home_assistant` in spot.yaml",
+    ),
+    (
         "service_crashing",
         "the service has crashed or was killed {times} times in a row",
         "`journalctl -u spot` shows why; this is over when the service has run for an hour",

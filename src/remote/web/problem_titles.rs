@@ -94,6 +94,8 @@ fn title_of(code: &BlockCode) -> Title {
         NoUrl => Whole("spot.yaml lacks a host's address"),
         ChannelFailing => Whole("Notifications are not delivered"),
         DeadManFailing => Whole("The monitor cannot be reached"),
+        MqttLoginRefused => Whole("The MQTT broker refuses spot's login"),
+        MqttUnreachable => Whole("The MQTT broker cannot be reached"),
         ServiceCrashing => Whole("spot keeps crashing"),
         SignalUnread | SignalAsleep => Whole("A signal cannot be read"),
         Unseen => Whole("spot gets no data from PVE"),
