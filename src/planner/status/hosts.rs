@@ -15,7 +15,7 @@ use super::{
     BlockView, NextSwitch, OperationView, Price, Problem, ReasonView, Savings, Usage, WindowView,
     power_draw,
 };
-use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
+use crate::ledger::{AttemptKind, EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
 use crate::reasons::{GuestPhase, watts};
@@ -324,6 +324,10 @@ pub struct WakeView {
     pub until: Option<Timestamp>,
     /// The slowest of the measured boots.
     pub usual_seconds: Option<u64>,
+    /// An earlier wake has failed, and the host has not been ready since. Only Home Assistant's
+    /// entities use this.
+    #[serde(skip)]
+    pub follows_failure: bool,
 }
 
 impl WakeView {
@@ -542,6 +546,7 @@ impl StatusInputs<'_> {
                 operation.ways.last().map_or(operation.since, |tried| tried.since) + limit
             }),
             usual_seconds: self.ledger.host(name).boot_seconds(),
+            follows_failure: self.ledger.host(name).failure(AttemptKind::Wake).is_some(),
         })
     }
 }
