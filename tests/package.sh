@@ -2,6 +2,9 @@
 # Installs, upgrades, removes and purges the Debian package in its own Debian root, and starts its
 # service there.
 #
+#   tests/run package                  on Debian 12, as in PVE 8
+#   tests/run package --debian 13      on Debian 13, as in PVE 9
+#
 # Needs root and debootstrap, lintian to check the package, systemd-container to start the service by
 # a real systemd, and once the network for the roots, which are kept in target/package-root*.tar.
 # PACKAGE_BUILD=no uses the existing program in target/dist.
@@ -11,10 +14,17 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
 
-SUITE=bookworm
+case "$*" in
+    "" | "--debian 12") SUITE=bookworm ;;
+    "--debian 13") SUITE=trixie ;;
+    *)
+        echo "unknown arguments \"$*\"; use --debian 12 or --debian 13" >&2
+        exit 2
+        ;;
+esac
 MIRROR=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
-kept=$PWD/target/package-root.tar
-kept_booting=$PWD/target/package-root-booting.tar
+kept=$PWD/target/package-root-$SUITE.tar
+kept_booting=$PWD/target/package-root-$SUITE-booting.tar
 # It takes 40 s on an idle machine.
 BOOTED_LIMIT_SECONDS=400
 work=$(mktemp -d)
@@ -204,6 +214,6 @@ else
     say "skipped: systemd-nspawn is not here to start the service (apt-get install systemd-container)"
 fi
 
-printf '{"package":"%s","bytes":%s,"passed":%s,"failed":%s}\n' \
-    "$(basename "$first")" "$(stat -c %s "$first")" "$passed" "$failed"
+printf '{"package":"%s","debian":"%s","bytes":%s,"passed":%s,"failed":%s}\n' \
+    "$(basename "$first")" "$SUITE" "$(stat -c %s "$first")" "$passed" "$failed"
 [ "$failed" = 0 ]

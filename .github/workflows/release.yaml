@@ -46,7 +46,10 @@ jobs:
           sudo apt-get update
           sudo apt-get install --yes debootstrap debian-archive-keyring lintian systemd-container
           rustup update stable
-      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package
+      - name: On Debian 12, as in PVE 8
+        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package --debian 12
+      - name: On Debian 13, as in PVE 9
+        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package --debian 13
 
   # The suites that are too slow to run in full on each push.
   long:
