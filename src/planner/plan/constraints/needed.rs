@@ -7,12 +7,13 @@
 use std::collections::BTreeSet;
 
 use spot_messages::phrase;
-use spot_model::{HostName, Vmid};
+use spot_model::{HostName, ObservedTask, TaskKind, Vmid};
 
 use super::inhibit::answers::has_pending_hook;
 use super::inhibit::served::{judge_other_mounts, storage_user};
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_run_out_of_reach;
+use super::rules::running_tasks;
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
@@ -157,6 +158,11 @@ fn no_backup_or_restore(
         let why = format!("serves storage {storage}, to which a backup on {on} writes");
         still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
     } else if let Some(storage) = served.first()
+        && let Some(task) = running_tasks(ctx).find(|task| is_backup_without_job(ctx, task))
+    {
+        let why = format!("serves storage {storage}, which a backup on {} may use", task.host);
+        still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
+    } else if let Some(storage) = served.first()
         && let Some(on) = hosts_with_restore(ctx).next()
     {
         let why = format!("serves storage {storage}, which a restore on {on} may use");
@@ -166,6 +172,25 @@ fn no_backup_or_restore(
     };
 
     if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.temporary() }
+}
+
+/// Whether `task` is a backup that no job explains, such as one from "Backup now" or cron. It may
+/// write to any storage, because PVE names the storage only of a job.
+fn is_backup_without_job(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    if task.kind != TaskKind::Backup {
+        return false;
+    }
+
+    let backups = &ctx.ledger.backups;
+    let Some(backup) = backups.running.get(&task.upid) else { return true };
+    let runs = backups.runs_of(backup);
+    let mut due_jobs = backups.jobs.iter().filter(|job| runs.iter().any(|(id, _)| *id == job.id));
+
+    // The task of a single guest bears its number, and belongs to no job that leaves it out.
+    let guest = task.guest.and_then(|vmid| ctx.guest(vmid));
+    !due_jobs.any(|job| {
+        guest.is_none_or(|guest| job.covers(&task.host, guest.vmid, guest.pool.as_deref()))
+    })
 }
 
 fn is_unmounted(
