@@ -225,7 +225,7 @@ impl Survey {
         let entries = self.list(to, "/storage").await?;
         let parse = |entry: &Value| {
             let kind = text(entry, "type").unwrap_or_default();
-            Some((text(entry, "storage")?, kind, text(entry, "server")?))
+            Some((text(entry, "storage")?, kind, storage_server(entry)?))
         };
         Ok(entries.iter().filter_map(parse).collect())
     }
@@ -288,7 +288,7 @@ impl Survey {
         for entry in self.list(to, "/storage").await? {
             let disabled = entry["disable"] == 1 || entry["disable"] == "1";
             if !disabled
-                && let Some(server) = text(&entry, "server")
+                && let Some(server) = storage_server(&entry)
                 && let Some(name) = text(&entry, "storage")
                 && let Some(kind) = text(&entry, "type")
             {
@@ -383,6 +383,10 @@ fn scalar(entry: &Value, key: &str) -> Option<Scalar> {
 
 fn text(entry: &Value, key: &str) -> Option<String> {
     scalar(entry, key)?.text()
+}
+
+fn storage_server(entry: &Value) -> Option<String> {
+    wire::storage_server(text(entry, "server"), text(entry, "portal"))
 }
 
 /// One part of an option. Older versions return the option as its unparsed line.

@@ -541,6 +541,20 @@ pub struct StorageEntry {
     pub nodes: Option<Vec<String>>,
 }
 
+/// The address of the server of a storage. An iSCSI storage has a `portal` instead of a `server`,
+/// which may end with a port.
+pub fn storage_server(server: Option<String>, portal: Option<String>) -> Option<String> {
+    server.or_else(|| {
+        let portal = portal?;
+        let address = match portal.strip_prefix('[') {
+            Some(bracketed) => bracketed.split(']').next()?,
+            None if portal.matches(':').count() == 1 => portal.split(':').next()?,
+            None => &portal,
+        };
+        Some(address.to_owned())
+    })
+}
+
 pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
     #[derive(Deserialize)]
     struct Entry {
@@ -554,12 +568,14 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         nodes: Option<String>,
         #[serde(default, deserialize_with = "text")]
         server: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        portal: Option<String>,
     }
 
     let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
         Ok(StorageEntry {
-            server: entry.server,
+            server: storage_server(entry.server, entry.portal),
             name: entry.storage.ok_or("a storage without a name")?,
             kind: entry.kind.unwrap_or_default(),
             disabled: entry.disable == Some(true),
@@ -567,4 +583,23 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_server_of_an_iscsi_storage_is_its_portal_without_the_port() {
+        for (portal, server) in [
+            ("192.168.1.21", "192.168.1.21"),
+            ("filer.lan:3260", "filer.lan"),
+            ("[fd00::21]:3260", "fd00::21"),
+            ("fd00::21", "fd00::21"),
+        ] {
+            let body =
+                format!(r#"{{"data":[{{"storage":"lun","type":"iscsi","portal":"{portal}"}}]}}"#);
+            assert_eq!(storages(body.as_bytes()).unwrap()[0].server.as_deref(), Some(server));
+        }
+    }
 }

@@ -31,7 +31,8 @@ pub(super) fn storages(context: &RequestContext) -> Answer {
             entry["disable"] = json!(1);
         }
         if let Some(address) = world.server_address(file) {
-            entry["server"] = json!(address);
+            let is_iscsi = matches!(file.kind.as_str(), "iscsi" | "iscsidirect" | "zfs");
+            entry[if is_iscsi { "portal" } else { "server" }] = json!(address);
         }
         if let Some(hosts) = &file.hosts {
             let nodes: Vec<_> = hosts.iter().map(|host| world.hosts[host].node.as_str()).collect();
