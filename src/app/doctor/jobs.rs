@@ -261,8 +261,8 @@ fn affected_hosts<'a>(
     hosts
 }
 
-/// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
-/// policy must say it.
+/// A shared storage whose server is a host or machine that may be powered off. PVE does not know
+/// this, so the policy must say it.
 fn served_storages(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut DoctorFindings) {
     let mut results = findings.start(
         "serves",
@@ -280,7 +280,7 @@ fn served_storages(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut D
         .collect();
     let undeclared = undeclared_storages(policy, &doctor.seen, &addresses);
     if undeclared.is_empty() {
-        results.good("every storage on a host that may be off is named in its policy");
+        results.good("every storage on a host or machine that may be off is named in its policy");
     }
     for storage in undeclared {
         results.add_block(FindingState::Fault, storage);

@@ -147,8 +147,9 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
     found
 }
 
-/// Storages that other hosts lose when their server sleeps, because its policy does not name them.
-/// `addresses` are those of each host beside the one by which the cluster knows it.
+/// Storages that other hosts lose when their server, a host or a machine, sleeps, because its
+/// policy does not name them. `addresses` are those of each host beside the one by which the
+/// cluster knows it.
 pub fn undeclared_storages(
     policy: &Policy,
     seen: &Observation,
@@ -156,7 +157,12 @@ pub fn undeclared_storages(
 ) -> Vec<Blocked> {
     let mut found = Vec::new();
     for (host, settings) in policy.hosts() {
-        if settings.tier == Tier::Low || seen.is_machine(host) || seen.standalone.is_some() {
+        let may_go_off_under_others = match seen.machines.get(host) {
+            Some(machine) => machine.stoppable,
+            // No other host uses the storages of a standalone host.
+            None => seen.standalone.is_none(),
+        };
+        if settings.tier == Tier::Low || !may_go_off_under_others {
             continue;
         }
 
