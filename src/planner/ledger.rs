@@ -70,8 +70,9 @@ pub use declined::DeclinedPowerOff;
 pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{
-    HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN, NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN,
-    SAVING_LASTS, SHORT_STAY, SHORTEST_SLEEP, WAKE_EXPLAINS_BOOT_FOR, WINDOW_COUNTS_AS_OPEN,
+    HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN, NOTICE_BEFORE_SLEEP, POWER_OFF_WAITS_AT_MOST,
+    QUICK_RESTART, RESTART_WITHIN, SAVING_LASTS, SHORT_STAY, SHORTEST_SLEEP,
+    WAKE_EXPLAINS_BOOT_FOR, WINDOW_COUNTS_AS_OPEN,
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};

@@ -14,14 +14,12 @@ use spot_gate::Ruling;
 use spot_messages::{BlockCode, about, advice};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Observation};
-use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Entry, Ledger};
+use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Entry, Ledger, POWER_OFF_WAITS_AT_MOST};
 use spot_planner::plan::{Plan, fingerprint};
 use spot_planner::reasons::{Blocked, blocked};
 
 use super::block_log;
 
-/// How long a power-off may wait. The HA manager's watchdog alone can delay it by ten minutes.
-const PATIENCE: Duration = Duration::from_secs(1200);
 /// For this long after a refusal, the owner is likely to be removing its cause, and the host should
 /// go off soon after that.
 const QUICK_RETRY_PERIOD: Duration = Duration::from_secs(900);
@@ -63,7 +61,7 @@ impl PowerOffWatch {
         self.waits.retain(|host, _| waiting.contains_key(host) || awaits_answers(host));
         for (host, block) in waiting {
             let since = *self.waits.entry(host.clone()).or_insert(now);
-            if now < since + PATIENCE {
+            if now < since + POWER_OFF_WAITS_AT_MOST {
                 continue;
             }
             if waiting_costs_the_owner(ledger, &host) {
@@ -130,6 +128,7 @@ fn waiting_costs_the_owner(ledger: &Ledger, host: &HostName) -> bool {
 
 /// The block to report if the answers that the safety check needs never match the observation.
 fn evidence_block(refused: Blocked) -> Blocked {
-    let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
+    let (sentence, remedy) =
+        advice!(REFUSALS, "never_fits", length = about(POWER_OFF_WAITS_AT_MOST));
     Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }
 }

@@ -24,6 +24,10 @@ pub const SAVING_LASTS: Duration = Duration::from_hours(2);
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 pub const HA_FOLLOW_TIMEOUT: Duration = Duration::from_mins(15);
 
+/// How long a power-off may wait while guests are stopped for it. The HA manager's watchdog alone
+/// can delay it by ten minutes.
+pub const POWER_OFF_WAITS_AT_MOST: Duration = Duration::from_mins(20);
+
 /// A guest whose shutdown timed out may still stop by itself within this time.
 pub const LATE_STOP_WITHIN: Duration = Duration::from_hours(1);
 

@@ -8,7 +8,7 @@ use spot_messages::{Text, phrase, text};
 use spot_policy::Otherwise;
 
 use super::Departure;
-use crate::ledger::{AttemptKind, Failure, NotMoved};
+use crate::ledger::{AttemptKind, Failure, NotMoved, POWER_OFF_WAITS_AT_MOST};
 use crate::plan::constraints::migratable::{
     configuration, device_allows_stop, why_configuration_unknown,
 };
@@ -17,7 +17,7 @@ use crate::plan::constraints::rules::{
 };
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{stop_remedy, with_missing_rule_remedy};
-use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
 
 /// What becomes of a guest that no other host takes. This is for callers that want only the kind of
 /// outcome: if the guest stays, the block may lack its cause and remedy.
@@ -28,8 +28,15 @@ pub fn departure_without_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Plan
 
 /// Whether a guest could be hibernated or shut down when its host sleeps, as far as known.
 pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.may_sleep_with_host()
-        && matches!(departure_without_target(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
+    if !guest.may_sleep_with_host() {
+        return false;
+    }
+
+    match departure_without_target(ctx, guest) {
+        Ok(_) | Err(Blocker::AwaitingData) => true,
+        Err(Blocker::Temporary(_)) => late_stop_awaited_until(ctx, guest).is_some(),
+        Err(Blocker::Lasting(_) | Blocker::Intrinsic(_)) => false,
+    }
 }
 
 /// The outcome of a guest that found no host. `obstacle` bars it from some or all hosts, and
@@ -95,6 +102,9 @@ pub(super) fn apply_otherwise(
 
     // A guest of the HA manager is not shut down, because the manager would start it again.
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
+        if let Some(until) = late_stop_awaited_until(ctx, guest) {
+            return block_for_slow_stop(guest, until).temporary();
+        }
         return match failed_stop(ctx, guest, AttemptKind::Stop) {
             None => Ok(Departure::ShutDown(decisive_cause(ctx, guest, not_moved))),
             Some(failure) => block_for_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
@@ -112,6 +122,19 @@ pub(super) fn apply_otherwise(
         if_it_stays
     };
     blocked.lasting()
+}
+
+/// Until when a power-off waits for a guest whose shutdown has timed out. It may only be slow, as
+/// Windows is with updates, and giving up would start the other guests again. There is no such wait
+/// in an outage, nor in a drain by command, which starts no guest again.
+fn late_stop_awaited_until(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    let (failed, _) = failed_stop(ctx, guest, AttemptKind::Stop)?;
+    if ctx.drained_by_command(&guest.host) || outage::affecting(ctx, &guest.host, None).is_some() {
+        return None;
+    }
+
+    let until = failed.at + POWER_OFF_WAITS_AT_MOST;
+    ctx.set_timer(until).is_running().then_some(until)
 }
 
 /// The cause to report for a guest that is stopped. If its rule allows it no other host, that is
@@ -146,6 +169,14 @@ pub(super) fn keeps_host_on(
 pub fn block_for_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     let remedy = obstacle.blocked().map(|blocked| blocked.remedy.clone()).unwrap_or_default();
     keeps_host_on(guest, obstacle, remedy)
+}
+
+/// The block for a guest that may still be shutting down, and is waited for `until` then.
+fn block_for_slow_stop(guest: Guest<'_>, until: Timestamp) -> Blocked {
+    let why = format!(
+        "its shutdown has timed out, but may still finish; spot waits for it until {until:.0}"
+    );
+    keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host = guest.host)).until(until)
 }
 
 /// The block for a guest that keeps its host on until its failed shutdown or hibernation is tried
