@@ -23,7 +23,7 @@ use spot_messages::phrase;
 use spot_model::{HostName, Tier};
 use spot_policy::HostSettings;
 
-use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage};
+use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage, is_woken_after_boot};
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
@@ -183,6 +183,17 @@ enum Arrival {
     SwitchedOn(BootCause),
 }
 
+impl Arrival {
+    fn cause(&self) -> BootCause {
+        match self {
+            Arrival::Found => BootCause::Found,
+            Arrival::NeverOff => BootCause::Reboot,
+            Arrival::Woken => BootCause::Woken,
+            Arrival::Resumed(cause) | Arrival::SwitchedOn(cause) => *cause,
+        }
+    }
+}
+
 /// The entries for the boot of a host that may sleep; none while its cause is still open.
 fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(booted) = boot_time(facts, host) else { return Vec::new() };
@@ -194,25 +205,24 @@ fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let lease = manual_lease(record, settings, booted);
     let lease_end = lease.map(|lease| booted + lease);
 
-    match judge_arrival(facts, host, booted) {
-        None => Vec::new(),
-        Some(Arrival::Found) => {
-            vec![host_up(host, booted, BootCause::Found, lease.map(|lease| facts.now + lease))]
-        }
-        Some(Arrival::NeverOff) => vec![host_up(host, booted, BootCause::Reboot, None)],
-        Some(Arrival::Woken) => {
+    let Some(arrival) = judge_arrival(facts, host, booted) else { return Vec::new() };
+    let cause = arrival.cause();
+    match arrival {
+        Arrival::Found => vec![host_up(host, booted, cause, lease.map(|lease| facts.now + lease))],
+        Arrival::NeverOff => vec![host_up(host, booted, cause, None)],
+        Arrival::Woken => {
             let mut entries = end_earlier_leases(facts, host, |_| true);
-            entries.push(host_up(host, booted, BootCause::Woken, None));
+            entries.push(host_up(host, booted, cause, None));
             entries.extend(proofs::woke(facts, host, booted));
             entries
         }
-        Some(Arrival::Resumed(cause)) => {
+        Arrival::Resumed(_) => {
             // A host that had been switched on manually is in use again.
             let was_in_use = record.leases.iter().any(|lease| lease.origin.is_manual());
             let until = if was_in_use { lease_end } else { None };
             vec![host_up(host, booted, cause, until)]
         }
-        Some(Arrival::SwitchedOn(cause)) => {
+        Arrival::SwitchedOn(_) => {
             // Guests that were started manually continue when their host is switched on again.
             let mut entries =
                 end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
@@ -361,10 +371,9 @@ fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
         .is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))
 }
 
-/// The lease that keeps a host on for a guest that was started manually. It normally lasts a day.
-/// While a window is open or somebody has asked for the host, it lasts only as long as the host's
-/// `lease:`, so that a guest that is started every morning does not keep its host on around the
-/// clock. A guest that was only restarted gets the half hour of notice.
+/// The lease that keeps a host on for a guest that was started manually. A guest that was only
+/// restarted gets the half hour of notice. Beyond its lease, a guest keeps its host on while it is
+/// in use (`reasons/in_use.rs`).
 fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
@@ -382,10 +391,10 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
 
     let lasts = if observed.is_some_and(|guest| was_restarted(facts, guest)) {
         NOTICE_BEFORE_SLEEP
-    } else if has_open_window_for_all_guests(facts, host) || is_host_requested(facts, host) {
-        settings.lease
-    } else {
+    } else if start_gets_a_day(facts, host) {
         in_use::BROUGHT_UP_AT_MOST
+    } else {
+        settings.lease
     };
 
     let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
@@ -397,6 +406,32 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
         ..Lease::default()
     };
     Some(lease.granted(host))
+}
+
+/// Whether a start keeps `host` on for a day, and not only for its `lease:`. PVE shows a script's
+/// start like a person's. So the day is given only on a host that a person has switched on, or that
+/// is on for the quorum or for room anyway. Even there, a guest that is started in every window
+/// must not keep its host on around the clock.
+fn start_gets_a_day(facts: &Facts<'_>, host: &HostName) -> bool {
+    if has_open_window_for_all_guests(facts, host) || is_host_requested(facts, host) {
+        return false;
+    }
+
+    let is_on_for_room = facts.ledger.host(host).on_periods.open().is_some();
+    !came_up_without_a_person(facts, host) || is_on_for_room || quorum_hosts(facts).keeps_on(host)
+}
+
+/// Whether `spot` has woken `host`, or the returning power has started it. A boot script may start
+/// a guest before the ledger has the cause of that boot.
+fn came_up_without_a_person(facts: &Facts<'_>, host: &HostName) -> bool {
+    let record = facts.ledger.host(host);
+    if !record.is_boot_undecided() {
+        return record.woken;
+    }
+
+    let booted = boot_time(facts, host).or(record.since).unwrap_or(facts.now);
+    judge_arrival(facts, host, booted)
+        .is_some_and(|arrival| is_woken_after_boot(record, arrival.cause()))
 }
 
 fn has_open_window_for_all_guests(facts: &Facts<'_>, host: &HostName) -> bool {

@@ -20,8 +20,8 @@ use spot_model::{HostName, Vmid};
 use super::links::link_speeds;
 use super::{out_of_reach, usual_hours};
 use crate::ledger::{
-    AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
-    Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
+    AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, HostRecord, Lease, LeaseOrigin,
+    LeaveCause, Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
 };
 
 /// A shutdown this close to the beginning of an outage, or a boot this close to its end, counts as
@@ -237,17 +237,25 @@ fn effect_of_boot(
     booted: Timestamp,
 ) -> Option<Effect> {
     let record = ledger.host(host);
-    let is_reboot = matches!(how, BootCause::Reboot | BootCause::Watchdog);
-    if is_reboot && record.came_up.is_some() {
-        return None;
+    (!continues_period(record, how))
+        .then(|| Effect::CameUp(host.clone(), booted, is_woken_after_boot(record, how)))
+}
+
+fn continues_period(record: &HostRecord, how: BootCause) -> bool {
+    matches!(how, BootCause::Reboot | BootCause::Watchdog) && record.came_up.is_some()
+}
+
+/// Whether a host counts as having come up without a person, after a boot with this cause.
+pub(super) fn is_woken_after_boot(record: &HostRecord, how: BootCause) -> bool {
+    if continues_period(record, how) {
+        return record.woken;
     }
 
     // If the returning mains start a host that was asleep before the outage, or that `spot` had
     // woken, no person is behind that start either.
     let was_asleep = record.off.is_some_and(|off| !off.is_unwanted());
     let is_started_by_mains = how == BootCause::PowerBack && (was_asleep || record.woken);
-    let is_automatic = how == BootCause::Woken || is_started_by_mains;
-    Some(Effect::CameUp(host.clone(), booted, is_automatic))
+    how == BootCause::Woken || is_started_by_mains
 }
 
 /// A host that was switched on manually has one lease for that, which a reboot prolongs.
