@@ -55,19 +55,23 @@ fn hosts(facts: &Facts<'_>) -> Option<BTreeSet<HostName>> {
     Some(layout.keys().cloned().collect())
 }
 
-/// Whether the latest check before a sleep has found a recovery.
+/// Whether Ceph recovers, by the latest response that tells. Only a check before a sleep begins the
+/// wait for a recovery, but any reading of the status ends it, so that the next one gets its own.
 fn is_recovering(facts: &Facts<'_>) -> Option<bool> {
-    facts
-        .ledger
-        .ceph
-        .hosts
-        .iter()
-        .filter_map(|host| {
-            let age = facts.seen.age(&Question::Ceph(host.clone()))?;
-            Some((age, facts.seen.ceph(host)?.status.recovering_pgs > 0))
-        })
-        .min()
-        .map(|(_, recovers)| recovers)
+    let checks = facts.ledger.ceph.hosts.iter().filter_map(|host| {
+        let age = facts.seen.age(&Question::Ceph(host.clone()))?;
+        Some((age, facts.seen.ceph(host)?.status.recovering_pgs > 0))
+    });
+
+    let status_shows_none = reading(facts).is_some_and(|(_, reading)| match reading {
+        CephReading::Status(status) => status.recovering_pgs == 0,
+        CephReading::NotInstalled => true,
+        CephReading::TimedOut => false,
+    });
+    let calm_status =
+        facts.seen.age(&Question::CephStatus).filter(|_| status_shows_none).map(|age| (age, false));
+
+    checks.chain(calm_status).min().map(|(_, recovers)| recovers)
 }
 
 /// The last reading of Ceph's status, and when it was requested.

@@ -58,7 +58,7 @@ pub struct CephRescue {
 pub struct CephRecord {
     /// The hosts with a monitor or OSDs. A Ceph that has stalled no longer tells them.
     pub hosts: BTreeSet<HostName>,
-    /// Since when every check before a sleep has found a recovery.
+    /// When a check before a sleep first found the recovery that is still going on.
     pub recovering_since: Option<Timestamp>,
     pub symptom: Option<CephSymptom>,
     /// What has lasted for long enough to wake hosts, and still holds.

@@ -1,4 +1,5 @@
 //! Watches Ceph while one of its hosts is off, and warns the owner if it fails or cannot be read.
+//! A recovery that has delayed a sleep is watched until it ends.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,11 +15,15 @@ use crate::reasons::{Blocked, blocked};
 /// Monitors and OSDs rarely move, and the check before each sleep notices if they have.
 const LAYOUT_READ_EVERY: Duration = Duration::from_hours(24);
 const LAYOUT_RETRIED_AFTER: Duration = Duration::from_mins(5);
+const RECOVERY_READ_EVERY: Duration = Duration::from_mins(5);
 /// While Ceph shows a symptom, the plan may change with each poll.
 const SYMPTOM_CHECKED_EVERY: Duration = Duration::from_secs(30);
 
 pub fn watch(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     read_layout(ctx);
+    if ctx.ledger.ceph.recovering_since.is_some() {
+        ctx.ask_every(Question::CephStatus, RECOVERY_READ_EVERY);
+    }
     if !is_watched(ctx) {
         return Vec::new();
     }
