@@ -114,6 +114,11 @@ pub(super) const ROWS: &[Row] = &[
         "spot stops or moves it once it is idle",
     ),
     (
+        "guest_in_use/checked",
+        "guest {guest} keeps running on {host} while spot checks whether it is in use",
+        "wait; the check takes a few minutes",
+    ),
+    (
         "guest_in_use",
         "guest {guest} is not restarted on {host} while it is or may be in use",
         "it moves once it is idle; `in_use` in its rule says what counts as use",

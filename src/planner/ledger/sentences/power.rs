@@ -35,10 +35,12 @@ pub(super) fn booted(host: &HostName, how: BootCause, stays_on_until: Option<Tim
             format!("{host} was on when spot first looked; it stays on at least until {until:.0}")
         }
         (BootCause::ByHand, Some(until)) => {
-            format!("{host} was switched on manually; it stays on until {until:.0}")
+            format!("{host} was switched on manually; it stays on at least until {until:.0}")
         }
         (BootCause::CameBack, Some(until)) => {
-            format!("{host} came up within 10 min of its power-off; it stays on until {until:.0}")
+            format!(
+                "{host} came up within 10 min of its power-off; it stays on at least until {until:.0}"
+            )
         }
         (BootCause::ByHand | BootCause::CameBack, None) => format!(
             "{host} was switched on manually, but `enforce` or a later `spot down` overrides that"

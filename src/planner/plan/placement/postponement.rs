@@ -425,8 +425,12 @@ pub fn spare_guests_in_use(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacua
         if ctx.waited_for.contains(&guest.vmid)
             && departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
         {
-            *departure =
-                blocked!("guest_in_use/stays", host = &guest.host, guest = guest.vmid).temporary();
+            let block = if use_state(ctx, *guest).is_in_use() {
+                blocked!("guest_in_use/stays", host = &guest.host, guest = guest.vmid)
+            } else {
+                blocked!("guest_in_use/checked", host = &guest.host, guest = guest.vmid)
+            };
+            *departure = block.temporary();
         }
     }
 }
