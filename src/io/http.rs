@@ -5,8 +5,10 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use reqwest::header::LOCATION;
 use spot_backend::connection_error::describe;
 use spot_net::Resolver;
+use url::Url;
 
 /// How `spot` names itself to servers on the internet.
 pub const USER_AGENT: &str = concat!("spot/", env!("CARGO_PKG_VERSION"));
@@ -37,10 +39,51 @@ pub fn cause(error: reqwest::Error) -> String {
     describe(&error.without_url())
 }
 
+/// The status of a response for a message. For a redirect to another server it names that server.
+pub fn status_of(response: &reqwest::Response) -> String {
+    let status = response.status();
+    let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+    let server = location
+        .filter(|_| status.is_redirection())
+        .and_then(|location| other_server(response.url().as_str(), location));
+
+    match server {
+        Some(server) => format!("{status}, which leads to {server}"),
+        None => status.to_string(),
+    }
+}
+
+/// The scheme, host and port to which a redirect from `url` leads, unless they stay the same. The
+/// rest of the `location` is left out, because it may repeat a secret of the URL.
+pub fn other_server(url: &str, location: &str) -> Option<String> {
+    let from = Url::parse(url).ok()?;
+    let target = from.join(location).ok()?.origin();
+    (target.is_tuple() && target != from.origin()).then(|| target.ascii_serialization())
+}
+
 /// Only a yes is remembered, so that CAs count as soon as they are installed.
 fn system_has_authorities() -> bool {
     static FOUND: AtomicBool = AtomicBool::new(false);
     let found = FOUND.load(Ordering::Relaxed) || reqwest::Client::builder().build().is_ok();
     FOUND.store(found, Ordering::Relaxed);
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_server_of_a_redirect_is_named() {
+        for (location, expected) in [
+            ("https://192.0.2.4/rpc?key=hunter2", Some("https://192.0.2.4")),
+            ("http://me:hunter2@plug.example:8080/hunter2", Some("http://plug.example:8080")),
+            ("http://192.0.2.4:80/login", None),
+            ("/login?next=hunter2", None),
+            ("data:,hunter2", None),
+        ] {
+            let server = other_server("http://192.0.2.4/rpc?key=hunter2", location);
+            assert_eq!(server.as_deref(), expected, "{location}");
+        }
+    }
 }

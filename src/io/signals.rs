@@ -326,6 +326,7 @@ mod tests {
             ("401 Unauthorized", "", Some("/state"), Err("401")),
             ("404 Not Found", r#"{"message": "Entity not found."}"#, None, Err("Entity not found")),
             ("302 Found", "", Some("/state"), Err("302")),
+            ("307 Moved\r\nlocation: https://plug/api", "", None, Err("leads to https://plug")),
         ] {
             let length = body.len();
             let answer = format!("HTTP/1.1 {status}\r\ncontent-length: {length}\r\n\r\n{body}");

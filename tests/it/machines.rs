@@ -585,10 +585,26 @@ async fn redfish_follows_a_redirect_only_to_its_own_server() {
     assert_eq!(switch_on(&link, &setup, "own").await, Ok(()));
     assert!(bmc.has_heard("POST /redfish/v1/Systems/1/Reset/ "));
 
-    for name in ["away", "circle"] {
-        assert!(read(&link, &setup, name).await.expect_err(name).contains("redirects elsewhere"));
+    for (name, target) in [("away", other.url.as_str()), ("circle", "another path")] {
+        let error = read(&link, &setup, name).await.expect_err(name);
+        assert!(error.contains(&format!("redirects to {target} (308)")), "{error}");
     }
     assert!(!other.has_heard("GET"));
+}
+
+#[tokio::test]
+async fn a_shelly_that_redirects_to_https_is_reported_with_its_new_address() {
+    let plug = StandIn::answering("{}");
+    let secure = plug.url.replace("http:", "https:");
+    *plug.refusals.lock().unwrap() =
+        vec![("/rpc/", format!("307 Moved\r\nLocation: {secure}/rpc/Shelly.GetStatus"))];
+    let (setup, link) =
+        setup(&format!("ways: {{ plug: {{ shelly: '{}', off_below: 4 }} }}", plug.url));
+
+    let error = read(&link, &setup, "plug").await.expect_err("it is not followed");
+
+    assert!(error.contains(&format!("begin its URL in spot.yaml with {secure}")), "{error}");
+    assert!(!error.contains("/rpc"), "{error}");
 }
 
 #[tokio::test]

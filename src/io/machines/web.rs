@@ -10,6 +10,7 @@ use spot_backend::link::{MachineLink, WebCall, WebReply};
 use spot_model::request::RequestResult;
 
 use crate::explanation;
+use crate::http::other_server;
 
 /// A request that changes something; the error says whether it may have been carried out.
 pub async fn request(link: &impl MachineLink, call: WebCall) -> Result<(), RequestResult> {
@@ -58,9 +59,7 @@ pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
         401 => format!("{to} does not accept the credential in spot.yaml (401)"),
         403 => format!("{to} does not allow this to the user or token in spot.yaml (403)"),
         404 => format!("{to} has nothing at the address in spot.yaml (404)"),
-        301..=308 => {
-            format!("{to} redirects elsewhere ({status}); write that address in spot.yaml")
-        }
+        301..=308 => redirect(call, reply),
         _ => format!("{to} responds with {status}"),
     };
 
@@ -77,6 +76,18 @@ pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
     match explanation::in_body(&reply.body, &sent) {
         Some(explanation) => format!("{meaning}; it says: {explanation}"),
         None => meaning,
+    }
+}
+
+fn redirect(call: &WebCall, reply: &WebReply) -> String {
+    let to = &call.to;
+    let status = reply.status;
+    match reply.location.as_deref().and_then(|location| other_server(&call.url, location)) {
+        Some(server) => format!(
+            "{to} redirects to {server} ({status}); if that is the same device, begin its URL in \
+             spot.yaml with {server}"
+        ),
+        None => format!("{to} redirects to another path ({status}); check its URL in spot.yaml"),
     }
 }
 

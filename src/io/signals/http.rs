@@ -9,7 +9,7 @@ use spot_net::Trust;
 
 use super::{SignalRequest, json};
 use crate::explanation;
-use crate::http::{Proxy, USER_AGENT, cause, client};
+use crate::http::{Proxy, USER_AGENT, cause, client, status_of};
 
 /// The size limit of an answer. Jellyfin's list of sessions includes their whole play queues.
 const LARGEST_BYTES: usize = 16 << 20;
@@ -50,10 +50,11 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
         body.extend_from_slice(&part);
     }
 
-    let status = answer.status();
-    if status.is_success() {
+    if answer.status().is_success() {
         return String::from_utf8(body).map_err(|_| "the response is not text".to_owned());
     }
+
+    let status = status_of(&answer);
     Err(match refusal(request, &String::from_utf8_lossy(&body)) {
         Some(why) => format!("the source responds with {status}: {why}"),
         None => format!("the source responds with {status}"),
