@@ -99,7 +99,7 @@ clock: check
 # wake_only: ["127.0.0.1:18009"]
 
 # An external monitor that alerts you when spot stops: this URL is called (GET) after each turn, at most
-# this often, without delaying the service. Without `every` it is called after every turn.
+# this often, without delaying the service. Without `every`, calls are at least 20 s apart.
 # (Anyone who knows the URL can ping it in place of spot: `url: { file: dead-man-url }` keeps it out of this file,
 # which every user of this machine can read. URLs of checks and notices may be stored likewise; see `token`.)
 # dead_man: { url: "https://hc.example.org/ping/spot", every: 1m }

@@ -119,7 +119,7 @@ impl Config {
 pub struct DeadMan {
     /// A secret, because it lets anyone ping the monitor in place of `spot`.
     pub url: Secret,
-    /// The minimum interval; by default the monitor is pinged after each turn.
+    /// The shortest time between two calls, if the owner has set one.
     pub every: Option<Duration>,
 }
 

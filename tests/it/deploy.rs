@@ -11,7 +11,7 @@ use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::channel;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use spot_testkit::running::Running;
@@ -165,21 +165,37 @@ fn the_unit_reads_the_token_from_the_credentials_folder() {
 }
 
 #[test]
-fn the_monitor_is_pinged_after_each_turn_without_delaying_it() {
-    misses_one_ping("", 2);
+#[expect(clippy::disallowed_methods, reason = "a monitor counts its calls in real time")]
+fn calls_to_the_monitor_are_20_seconds_apart_however_often_turns_end() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}/ping", listener.local_addr().expect("bound"));
+    let mut home = Home::of(WORLD, POLICY);
+    home.add_config(&format!("dead_man: {{ url: \"{url}\" }}\n"));
+
+    // On this fast clock a turn ends every second. The first call cannot precede the start.
+    let started = Instant::now();
+    let _service = home.service();
+    answer_ping(&listener);
+    answer_ping(&listener);
+
+    assert!(started.elapsed() >= Duration::from_secs(20), "{:?}", started.elapsed());
+}
+
+fn answer_ping(monitor: &TcpListener) {
+    let (mut caller, _) = monitor.accept().expect("it calls");
+    let _ = caller.read(&mut [0; 1_024]);
+    let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n";
+    caller.write_all(answer).expect("it listens");
 }
 
 #[test]
-fn a_ping_that_the_monitor_missed_is_repeated_soon() {
-    misses_one_ping(", every: 1h", 1);
-}
-
-/// A monitor that does not answer the first ping, but the `next` ones.
-fn misses_one_ping(every: &str, next: usize) {
+#[expect(clippy::disallowed_methods, reason = "a monitor counts its calls in real time")]
+fn a_ping_that_the_monitor_missed_delays_no_turn_and_is_repeated_after_20_seconds() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}/ping/secret-name", listener.local_addr().expect("bound"));
     let mut home = in_real_time();
-    home.add_config(&format!("dead_man: {{ url: \"{url}\"{every} }}\n"));
+    home.add_config(&format!("dead_man: {{ url: \"{url}\", every: 1h }}\n"));
+    let started = Instant::now();
     let mut service = Running::start(&mut home.command(&["run"]));
 
     // The first call gets no answer, and the turns continue.
@@ -191,12 +207,8 @@ fn misses_one_ping(every: &str, next: usize) {
     service.says("host1 is ready");
     service.says("the URL of the dead man's switch cannot be reached");
 
-    for _ in 0..next {
-        let (mut caller, _) = listener.accept().expect("it calls again");
-        let _ = caller.read(&mut [0; 1_024]);
-        let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n";
-        caller.write_all(answer).expect("it listens");
-    }
+    answer_ping(&listener);
+    assert!(started.elapsed() >= Duration::from_secs(20), "{:?}", started.elapsed());
     service.says("the URL of the dead man's switch can be reached again");
     assert!(!service.seen.join("\n").contains("secret-name"), "the URL is a secret of its own");
 }

@@ -486,6 +486,6 @@ pub const DEAD_MAN: Section = Section {
     about: "`dead_man`: a URL that spot calls regularly, such as a check at Healthchecks.io, which alerts you when the calls stop.",
     keys: &[
         key("url", URL, REQUIRED, "spot sends GET requests to this URL."),
-        key("every", Duration, "after every poll", "The shortest time between two calls."),
+        key("every", Duration, "`20s`", "The shortest time between two calls. A failed call is repeated after 20 seconds at most."),
     ],
 };

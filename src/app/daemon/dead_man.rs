@@ -1,8 +1,8 @@
-//! The dead man's URL: an external monitor is called after each turn, and alerts the owner if the
+//! The dead man's URL: an external monitor is called while turns end, and alerts the owner if the
 //! calls stop because `spot` has ended, hangs, keeps crashing or has no network.
 //!
 //! Calls run beside the turns: one at a time, with a timeout, and again soon after a failure. Turns
-//! that end during a call share the next one. The URL is often a secret, so it is in no log line.
+//! that end between two calls share the later one. The URL is often a secret, so it is in no log line.
 //!
 //! **Does not know:** whether the turn was successful, only that it ended.
 
@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use spot_backend::{Clock, RealClock, WorkGuard};
-use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_io::http::{Proxy, USER_AGENT, cause, client, status_of};
 use spot_io::request_log::{logged, ok};
 use spot_messages::BlockCode;
 use spot_planner::blocked;
@@ -22,8 +22,11 @@ use crate::config::DeadMan;
 
 /// Longer than any such service takes to answer; turns never wait for it.
 const LIMIT: Duration = Duration::from_secs(10);
+/// The shortest time between two calls without `every`, and before a failed call is repeated. Turns
+/// come every second during a wake, but Healthchecks.io allows only five calls a minute.
+const PAUSE: Duration = Duration::from_secs(20);
 
-/// Calls the monitor after each turn, until the service ends.
+/// Calls the monitor after turns, until the service ends.
 pub(super) async fn call(
     dead_man: DeadMan,
     mut turns: watch::Receiver<Arc<Published>>,
@@ -58,7 +61,7 @@ pub(super) async fn call(
         let request = async {
             match client.get(dead_man.url.reveal()).send().await {
                 Ok(answer) if answer.status().is_success() => Ok(()),
-                Ok(answer) => Err(format!("it responds with {}", answer.status())),
+                Ok(answer) => Err(format!("it responds with {}", status_of(&answer))),
                 Err(why) => Err(cause(why)),
             }
         };
@@ -75,12 +78,13 @@ pub(super) async fn call(
         }
         fault = outcome.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
 
-        // After a failure `every` is not waited for, and the next turn repeats the call. Otherwise
-        // one lost call would make the monitor report a dead service.
-        if fault.is_none()
-            && let Some(every) = dead_man.every
-        {
-            let _guard = clock.sleep_until(began + every, WorkGuard::untracked()).await;
+        let mut pause = dead_man.every.unwrap_or(PAUSE);
+        // A failed call waits neither for `every` nor for a new turn. Otherwise one lost call would
+        // make the monitor report a dead service.
+        if fault.is_some() {
+            pause = pause.min(PAUSE);
+            turns.mark_changed();
         }
+        let _guard = clock.sleep_until(began + pause, WorkGuard::untracked()).await;
     }
 }
