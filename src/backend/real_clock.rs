@@ -8,8 +8,9 @@ use spot_model::{ClockState, Moment};
 
 use crate::{Clock, WorkGuard};
 
-/// How often systemd is asked again while the clock is synchronised.
-const SYNCHRONISED_RECHECK: Duration = Duration::from_secs(300);
+/// How often systemd is asked again while the clock is synchronised and has not stepped. Each time
+/// it starts a service, and writes that into the host's log.
+const SYNCHRONISED_RECHECK: Duration = Duration::from_hours(1);
 /// The same while it is not: a machine that has just booted will soon contact its time servers.
 const UNSYNCHRONISED_RECHECK: Duration = Duration::from_secs(20);
 /// `timedatectl` starts a service over D-Bus; without one it may hang.
@@ -31,6 +32,28 @@ struct CachedClockState {
     at: Option<tokio::time::Instant>,
     /// The boot time when the state was last used. It moves when the clock steps.
     booted: Option<Timestamp>,
+}
+
+impl CachedClockState {
+    /// What systemd said before a step says nothing about the new time.
+    fn forget_if_stepped(&mut self, booted: Option<Timestamp>) {
+        let before = std::mem::replace(&mut self.booted, booted);
+        let has_stepped =
+            before.zip(booted).is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0);
+        if has_stepped {
+            self.state = ClockState::Unknown;
+            self.at = None;
+        }
+    }
+
+    /// Whether systemd should be asked again.
+    fn is_due(&self, now: tokio::time::Instant) -> bool {
+        let recheck_after = match self.state {
+            ClockState::Synchronised | ClockState::Vouched => SYNCHRONISED_RECHECK,
+            ClockState::Unsynchronised | ClockState::Unknown => UNSYNCHRONISED_RECHECK,
+        };
+        self.at.is_none_or(|at| now.duration_since(at) >= recheck_after)
+    }
 }
 
 impl RealClock {
@@ -118,22 +141,10 @@ impl Clock for RealClock {
         };
 
         let mut cached = shared.lock().expect("nothing panics while it holds this");
-        let before = std::mem::replace(&mut cached.booted, self.booted());
-        let has_stepped = before
-            .zip(cached.booted)
-            .is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0);
-        // What systemd said before a step says nothing about the new time.
-        if has_stepped {
-            cached.state = ClockState::Unknown;
-            cached.at = None;
-        }
-
-        let recheck_after = match cached.state {
-            ClockState::Synchronised | ClockState::Vouched => SYNCHRONISED_RECHECK,
-            ClockState::Unsynchronised | ClockState::Unknown => UNSYNCHRONISED_RECHECK,
-        };
-        let due = cached.at.is_none_or(|at| at.elapsed() >= recheck_after);
-        if due && let Ok(runtime) = tokio::runtime::Handle::try_current() {
+        cached.forget_if_stepped(self.booted());
+        if cached.is_due(tokio::time::Instant::now())
+            && let Ok(runtime) = tokio::runtime::Handle::try_current()
+        {
             cached.at = Some(tokio::time::Instant::now());
             let shared = shared.clone();
             runtime.spawn(async move {
@@ -154,5 +165,23 @@ mod tests {
     fn the_real_clock_knows_when_its_machine_booted() {
         let clock = RealClock::trusted();
         assert!(clock.booted().is_some_and(|booted| booted < clock.now().civil));
+    }
+
+    #[test]
+    fn a_synchronised_clock_is_checked_hourly_and_at_once_after_a_step() {
+        let asked = RealClock::trusted().began;
+        let after = |minutes| asked + Duration::from_mins(minutes);
+        let booted = Timestamp::UNIX_EPOCH;
+        let answered = |state| CachedClockState { state, at: Some(asked), booted: Some(booted) };
+        assert!(answered(ClockState::Unsynchronised).is_due(after(1)));
+
+        let mut cached = answered(ClockState::Synchronised);
+        cached.forget_if_stepped(Some(booted + Duration::from_millis(10)));
+        assert!(!cached.is_due(after(59)));
+        assert!(cached.is_due(after(60)));
+
+        cached.forget_if_stepped(Some(booted + Duration::from_secs(5)));
+        assert!(cached.is_due(after(0)));
+        assert_eq!(cached.state, ClockState::Unknown);
     }
 }
