@@ -204,8 +204,16 @@ pub fn interfaces() -> Result<Vec<String>, String> {
 }
 
 /// The interfaces that are up, but have no link.
-pub fn unplugged_interfaces() -> BTreeSet<String> {
-    Interfaces::list().map(|interfaces| interfaces.unplugged).unwrap_or_default()
+#[derive(Debug, Default)]
+pub struct Unplugged {
+    pub all: BTreeSet<String>,
+    /// Those of them that have an IPv4 address.
+    pub with_address: BTreeSet<String>,
+}
+
+pub fn unplugged_interfaces() -> Unplugged {
+    let interfaces = Interfaces::list().unwrap_or_default();
+    Unplugged { all: interfaces.unplugged, with_address: interfaces.unplugged_with_address }
 }
 
 fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {

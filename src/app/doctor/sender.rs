@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use spot_backend::{RealClock, Waker};
 use spot_io::subnet::Subnet;
-use spot_io::wol;
+use spot_io::wol::{self, Unplugged};
 use spot_messages::{BlockCode, list};
 use spot_model::{HostName, Observation, SendErrors, SendFailure};
 use spot_planner::ledger::Ledger;
@@ -113,8 +113,8 @@ struct Route<'a> {
     in_subnet: Vec<String>,
     /// The local interfaces that can send a broadcast by UDP.
     with_ipv4: &'a [String],
-    /// The interface that would carry the packets, if it has no link.
-    unplugged: Option<String>,
+    /// The interfaces that would carry the packets, but have no link.
+    unplugged: Vec<String>,
 }
 
 impl<'a> Route<'a> {
@@ -141,15 +141,12 @@ impl<'a> Route<'a> {
             .map(|subnet| subnet.interface)
             .collect();
 
-        let without_link = wol::unplugged_interfaces();
-        let own_subnets = addresses.iter().filter_map(|address| Subnet::around(*address));
-        let unplugged = host
-            .wake
-            .interface
+        let of_subnets: Vec<_> = addresses
             .iter()
-            .cloned()
-            .chain(own_subnets.map(|subnet| subnet.interface))
-            .find(|interface| without_link.contains(interface));
+            .filter_map(|address| Subnet::around(*address))
+            .map(|subnet| subnet.interface)
+            .collect();
+        let unplugged = dead_links(host, &of_subnets, with_ipv4, &wol::unplugged_interfaces());
         Route { name, host, addresses, in_subnet, with_ipv4, unplugged }
     }
 
@@ -164,8 +161,11 @@ impl<'a> Route<'a> {
     fn remedy(&self) -> String {
         let name = self.name;
         let by_udp = self.in_subnet.iter().find(|interface| self.with_ipv4.contains(interface));
-        if let (None, Some(interface)) = (by_udp, &self.unplugged) {
-            return format!("{interface} has no link; check its cable and the port of the switch");
+        if by_udp.is_none() && !self.unplugged.is_empty() {
+            return format!(
+                "there is no link on {}; check the cable and the port of the switch",
+                self.unplugged.join(" or ")
+            );
         }
 
         let remedy = match (by_udp, self.in_subnet.first()) {
@@ -236,23 +236,64 @@ impl<'a> Route<'a> {
     }
 }
 
+/// The interfaces without a link that would carry the packets for `host`. `of_subnets` are the
+/// interfaces in its subnets, and `with_ipv4` those that can send now.
+fn dead_links(
+    host: &HostSettings,
+    of_subnets: &[String],
+    with_ipv4: &[String],
+    unplugged: &Unplugged,
+) -> Vec<String> {
+    let mut own = host.wake.interface.iter().chain(of_subnets);
+    if let Some(interface) = own.find(|interface| unplugged.all.contains(*interface)) {
+        return vec![interface.clone()];
+    }
+
+    // With a dead link PVE may not answer, so the host's address is often unknown. But while
+    // another interface works, one without a link may just be unused, such as `docker0`.
+    if host.wake.interface.is_none() && with_ipv4.is_empty() {
+        return unplugged.with_address.iter().cloned().collect();
+    }
+    Vec::new()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn an_interface_without_a_link_needs_a_cable_and_not_an_address() {
-        let route = Route {
-            name: &"host2".into(),
-            host: &HostSettings::default(),
-            addresses: vec![[192, 0, 2, 12].into()],
-            in_subnet: Vec::new(),
-            with_ipv4: &[],
-            unplugged: Some("vmbr0".into()),
+        let unplugged = Unplugged {
+            all: ["eno1", "vmbr0"].map(str::to_owned).into(),
+            with_address: ["vmbr0".to_owned()].into(),
         };
+        let names =
+            |name: Option<&str>| -> Vec<_> { name.into_iter().map(str::to_owned).collect() };
 
-        let remedy = route.remedy();
-        assert!(remedy.contains("cable") && !remedy.contains("address"), "{remedy}");
+        for (named, of_subnet, with_ipv4, needs_cable) in [
+            (Some("vmbr0"), None, None, true),
+            (None, Some("vmbr0"), Some("vmbr1"), true),
+            (None, None, None, true),
+            (None, None, Some("vmbr1"), false),
+            (Some("vmbr9"), None, None, false),
+        ] {
+            let mut host = HostSettings::default();
+            host.wake.interface = named.map(str::to_owned);
+            let with_ipv4 = names(with_ipv4);
+            let route = Route {
+                name: &"host2".into(),
+                host: &host,
+                addresses: Vec::new(),
+                in_subnet: Vec::new(),
+                with_ipv4: &with_ipv4,
+                unplugged: dead_links(&host, &names(of_subnet), &with_ipv4, &unplugged),
+            };
+
+            let remedy = route.remedy();
+            let case = format!("{named:?}, {of_subnet:?}, {with_ipv4:?}: {remedy}");
+            assert_eq!(remedy.contains("no link on vmbr0; check the cable"), needs_cable, "{case}");
+            assert_eq!(remedy.contains("address"), !needs_cable, "{case}");
+        }
     }
 
     #[test]
@@ -274,7 +315,7 @@ mod tests {
                 addresses: vec![[192, 0, 2, 12].into()],
                 in_subnet: in_subnet.into_iter().map(str::to_owned).collect(),
                 with_ipv4: &[with_ipv4.to_owned()],
-                unplugged: None,
+                unplugged: Vec::new(),
             };
 
             match (route.misses_subnet().map(|warning| warning.remedy), expected) {
