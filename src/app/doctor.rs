@@ -15,6 +15,7 @@ mod firewall;
 mod guest_use;
 mod here;
 mod hibernation;
+mod home_assistant;
 mod hooks;
 mod http_doors;
 mod installation;
@@ -225,6 +226,8 @@ impl CheckRecorder<'_> {
 
 pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     let mut findings = examine(config).await?.findings;
+    // Switching hosts does not depend on this, so `spot setup` leaves it out.
+    home_assistant::home_assistant(config, &mut findings).await;
     // This comes last, because it leaves out the problems that other checks have reported.
     problems::problems(config, &mut findings).await;
 

@@ -11,32 +11,26 @@
 //!
 //! TLS is not supported: the broker is in the home network, and its password is sent unencrypted.
 
+mod connection;
 mod discovery;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
+use connection::MqttEvent;
+pub use connection::try_login;
 use discovery::{HOSTS, Topics};
 use jiff::tz::TimeZone;
-use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
+use rumqttc::{AsyncClient, LastWill, Publish, QoS};
 use spot_backend::Secret;
 use spot_planner::status::{LocalClock, Published, escaped};
-use spot_service::{Command, CommandReply, Submission};
+use spot_service::{Command, CommandReply, Submission, TaskFaults};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-/// The seconds to wait after each failed attempt to connect; the last value repeats.
-const RETRY_PAUSES: [u64; 6] = [1, 2, 5, 15, 30, 60];
 /// The most unsent messages: enough to publish everything for the largest cluster.
 const QUEUE: usize = HOSTS * 4 + 32;
-/// Longer than the interval of turns, so it only serves to detect a dead connection.
-const KEEP_ALIVE: Duration = Duration::from_secs(45);
-/// The largest message; incoming ones are commands or our own announcements.
-const LARGEST_BYTES: usize = 1024 * 1024;
-/// After a connection that lasted this long, the pauses start again with the shortest.
-const STABLE_AFTER: Duration = Duration::from_secs(60);
 /// The author of leases requested by a switch.
 const BY: &str = "home assistant";
 
@@ -60,13 +54,6 @@ impl fmt::Debug for MqttSettings {
     }
 }
 
-/// An event from the task that holds the connection.
-enum MqttEvent {
-    Connected,
-    Received(Publish),
-    Lost,
-}
-
 /// Publishes the status and handles commands until the service ends. The current status is skipped,
 /// because it precedes the first turn and contains no observation.
 pub fn serve(
@@ -74,9 +61,10 @@ pub fn serve(
     cluster: String,
     mailbox: mpsc::Sender<Submission>,
     mut publications: watch::Receiver<Arc<Published>>,
+    faults: TaskFaults,
 ) -> impl Future<Output = ()> {
     publications.mark_unchanged();
-    run(settings, cluster, mailbox, publications)
+    run(settings, cluster, mailbox, publications, faults)
 }
 
 async fn run(
@@ -84,22 +72,18 @@ async fn run(
     cluster: String,
     mailbox: mpsc::Sender<Submission>,
     mut publications: watch::Receiver<Arc<Published>>,
+    faults: TaskFaults,
 ) {
     let topics = Topics::of(&cluster, &settings.discovery);
-    let mut options = MqttOptions::new(topics.client(), &settings.broker, settings.port);
-    options.set_keep_alive(KEEP_ALIVE);
-    options.set_max_packet_size(LARGEST_BYTES, LARGEST_BYTES);
+    let mut options = connection::options(&settings, &topics.client());
     options.set_last_will(LastWill::new(topics.online(), "offline", QoS::AtLeastOnce, true));
-    if let Some((user, password)) = &settings.login {
-        options.set_credentials(user, password.reveal());
-    }
 
-    let (client, connection) = AsyncClient::new(options, QUEUE);
+    let (client, event_loop) = AsyncClient::new(options, QUEUE);
     let (event_sender, mut events) = mpsc::channel(QUEUE);
     // The set aborts the task when this future is dropped. That closes the connection, upon which
     // the broker publishes the last will.
     let mut tasks = JoinSet::new();
-    tasks.spawn_local(poll_connection(connection, event_sender));
+    tasks.spawn_local(connection::keep_open(event_loop, event_sender, faults));
 
     let mut publisher = Publisher {
         settings,
@@ -138,68 +122,6 @@ async fn run(
     }
 }
 
-/// Keeps the connection open. It runs in its own task, because it must never be cancelled in the
-/// middle of a packet.
-async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<MqttEvent>) {
-    let mut pauses = RETRY_PAUSES.iter();
-    // `None` until the first attempt has ended. Only a change is logged.
-    let mut was_connected = None;
-    let mut connected_since = None;
-
-    loop {
-        let event = match connection.poll().await {
-            Ok(Event::Incoming(Packet::ConnAck(_))) => {
-                tracing::debug!("request to home_assistant: connected");
-                if was_connected != Some(true) {
-                    tracing::info!("connected to Home Assistant's MQTT broker");
-                }
-                was_connected = Some(true);
-                connected_since = Some(now());
-                Some(MqttEvent::Connected)
-            }
-            Ok(Event::Incoming(Packet::Publish(message))) => Some(MqttEvent::Received(message)),
-            Ok(_) => None,
-            Err(why) => {
-                let why = escaped(&why.to_string());
-                tracing::debug!("request to home_assistant: failed: {why}");
-                if was_connected != Some(false) {
-                    tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
-                }
-                was_connected = Some(false);
-
-                // After a short connection the pauses continue, so that it is not reopened at once.
-                let lasted = connected_since.take().map(|start| now().duration_since(start));
-                if lasted.is_some_and(|lasted| lasted >= STABLE_AFTER) {
-                    pauses = RETRY_PAUSES.iter();
-                }
-                Some(MqttEvent::Lost)
-            }
-        };
-
-        let lost = matches!(event, Some(MqttEvent::Lost));
-        if let Some(event) = event
-            && event_sender.send(event).await.is_err()
-        {
-            return;
-        }
-
-        if lost {
-            let seconds = pauses.next().unwrap_or(&RETRY_PAUSES[RETRY_PAUSES.len() - 1]);
-            let length = Duration::from_secs(*seconds);
-            // A sleep in real time, whatever the clock of the cluster says.
-            let _ = tokio::time::timeout(length, std::future::pending::<()>()).await;
-        }
-    }
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "a broker is real, whatever the clock of the cluster says"
-)]
-fn now() -> Instant {
-    Instant::now()
-}
-
 struct Publisher {
     settings: MqttSettings,
     topics: Topics,
@@ -222,8 +144,6 @@ impl Publisher {
                 tracing::warn!("Home Assistant's switches cannot be heard now");
             }
         }
-
-        self.publish_if_changed(self.topics.online(), "online".into());
     }
 
     fn publish_status(&mut self, published: &Published) {
@@ -246,8 +166,14 @@ impl Publisher {
             self.published.remove(&topic);
         }
 
-        for (topic, payload) in messages {
-            self.publish_if_changed(topic, payload);
+        for (topic, payload) in &messages {
+            self.publish_if_changed(topic.clone(), payload.clone());
+        }
+
+        // This comes last. Otherwise Home Assistant would first show the states that the broker has
+        // retained from the previous run, and automations would see changes that did not happen now.
+        if messages.keys().all(|topic| self.published.contains_key(topic)) {
+            self.publish_if_changed(self.topics.online(), "online".into());
         }
     }
 

@@ -91,7 +91,13 @@ impl<C: Clock> Links<C> {
     fn home_assistant(&self, config: &Config) -> Option<Part> {
         let ControlServer { mailbox, published, .. } = self.control.clone();
         let settings = config.home_assistant.clone()?;
-        Some(Part::start(home_assistant::serve(settings, self.cluster.clone(), mailbox, published)))
+        Some(Part::start(home_assistant::serve(
+            settings,
+            self.cluster.clone(),
+            mailbox,
+            published,
+            self.task_faults.clone(),
+        )))
     }
 
     fn notices(&self, config: &Config, channel: &Channel) -> (Channel, Part) {

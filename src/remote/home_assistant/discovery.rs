@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use spot_messages::StageCode;
 use spot_model::HostName;
 use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, escaped};
 
@@ -219,13 +220,9 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         .filter(|command| command.host == host.name)
         .max_by_key(|command| command.since);
     let state = &host.state;
-    let is_on = match state {
-        StateCode::Unknown | StateCode::Other(_) => None,
-        known => Some(!known.is_down()),
-    };
 
     json!({
-        "on": on_or_off(is_on),
+        "on": on_or_off(is_on(host)),
         "state": state,
         // Home Assistant drops an attribute that is called `state`.
         "host_state": state,
@@ -241,6 +238,18 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         "asleep_hours": host.savings.total.asleep_seconds.map(|seconds| seconds / 3_600),
         "saved_kwh": host.savings.total.kwh.map(spot_planner::status::Thousandths::number),
     })
+}
+
+/// A first wake counts as on, or a switch would jump back until its host has booted. After a failed
+/// wake the host counts as off until it is up, or automations would run again with every retry.
+fn is_on(host: &HostView) -> Option<bool> {
+    let is_retried = host.stage == StageCode::Calling
+        && host.wake.as_ref().is_some_and(|wake| wake.follows_failure);
+
+    match &host.state {
+        StateCode::Unknown | StateCode::Other(_) => None,
+        known => Some(!known.is_down() && !is_retried),
+    }
 }
 
 fn sentences(holds: &[BlockView], clock: &LocalClock) -> Vec<String> {
@@ -279,6 +288,8 @@ fn slug(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use spot_planner::status::WakeView;
+
     use super::*;
 
     #[test]
@@ -328,6 +339,22 @@ mod tests {
         let state = read(sensor["state_topic"].as_str().unwrap());
         assert_eq!(state["problems"], 1);
         assert_eq!(state["about_problems"]["sentences"], json!(["urgent since 11:00"]));
+    }
+
+    #[test]
+    fn after_a_failed_wake_a_host_is_off_until_it_is_up() {
+        for (stage, follows_failure, expected) in [
+            (StageCode::Calling, false, true),
+            (StageCode::Calling, true, false),
+            (StageCode::Booting, true, true),
+        ] {
+            let mut host = super::super::tests::host("host3", "high", "waking");
+            let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1 });
+            host.wake = Some(WakeView { follows_failure, ..serde_json::from_value(wake).unwrap() });
+            host.stage = stage;
+
+            assert_eq!(is_on(&host), Some(expected), "{}, {follows_failure}", host.stage);
+        }
     }
 
     #[test]

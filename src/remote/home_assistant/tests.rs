@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 use std::process::Stdio;
 use std::rc::Rc;
+use std::time::Duration;
 
+use rumqttc::{Event, MqttOptions, Packet};
 use serde_json::{Value, json};
 use spot_planner::status::{HostView, Status};
 use tokio::io::{AsyncBufReadExt, BufReader};
@@ -67,6 +69,8 @@ impl Broker {
 struct Watcher {
     client: AsyncClient,
     held: Rc<RefCell<BTreeMap<String, String>>>,
+    /// The topics of all messages, in the order of their arrival.
+    order: Rc<RefCell<Vec<String>>>,
     news: mpsc::Receiver<()>,
 }
 
@@ -75,10 +79,12 @@ impl Watcher {
         let options = MqttOptions::new("watcher", "127.0.0.1", port);
         let (client, mut connection) = AsyncClient::new(options, 100);
         let held: Rc<RefCell<BTreeMap<String, String>>> = Rc::default();
+        let order: Rc<RefCell<Vec<String>>> = Rc::default();
         let (notify, news) = mpsc::channel(1_000);
 
         let subscriber = client.clone();
         let payloads = held.clone();
+        let topics = order.clone();
         tokio::task::spawn_local(async move {
             loop {
                 match connection.poll().await {
@@ -87,6 +93,7 @@ impl Watcher {
                     }
                     Ok(Event::Incoming(Packet::Publish(message))) => {
                         let text = String::from_utf8(message.payload.to_vec()).unwrap();
+                        topics.borrow_mut().push(message.topic.clone());
                         payloads.borrow_mut().insert(message.topic, text);
                         if notify.send(()).await.is_err() {
                             return;
@@ -98,7 +105,7 @@ impl Watcher {
             }
         });
 
-        Watcher { client, held, news }
+        Watcher { client, held, order, news }
     }
 
     fn text(&self, topic: &str) -> String {
@@ -165,7 +172,7 @@ impl Fixture {
         };
         let (mailbox, submissions) = mpsc::channel(8);
         let (publications, seen) = watch::channel(published(Vec::new()));
-        let work = serve(settings, "home".into(), mailbox, seen);
+        let work = serve(settings, "home".into(), mailbox, seen, TaskFaults::default());
         Fixture { publications, submissions, work: tokio::task::spawn_local(work) }
     }
 }
@@ -189,7 +196,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         fixture.publications.send_replace(published(all()));
         watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         watcher.until("a cluster", |broker| broker.json("spot_home/cluster")["spare"] == 1).await;
-        assert_eq!(watcher.text("spot_home/online"), "online");
+        watcher.until("online", |broker| broker.text("spot_home/online") == "online").await;
         assert_eq!(watcher.json(STATE)["reason"], "policy office is open");
         let announced = watcher.json(SWITCH);
         assert_eq!(announced["command_topic"], "spot_home/host/host3/set");
@@ -331,6 +338,27 @@ fn everything_is_published_again_after_a_broker_restart() {
         after.until("a switch", |broker| !broker.text(SWITCH).is_empty()).await;
         after.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         after.until("online", |broker| broker.text("spot_home/online") == "online").await;
+    });
+}
+
+#[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
+fn the_entities_become_available_only_after_their_states_are_published() {
+    in_time(async {
+        let broker = Broker::start().await;
+        let mut watcher = Watcher::connect(broker.port);
+        // Retained by an earlier run, in which host3 was off.
+        watcher.client.try_publish(STATE, QoS::AtLeastOnce, true, r#"{"on":"OFF"}"#).unwrap();
+        watcher.until("the old state", |broker| broker.json(STATE)["on"] == "OFF").await;
+
+        let fixture = Fixture::open(broker.port, true);
+        fixture.publications.send_replace(published(vec![host("host3", "high", "awake")]));
+        watcher.until("the new state", |broker| broker.json(STATE)["on"] == "ON").await;
+        watcher.until("online", |broker| broker.text("spot_home/online") == "online").await;
+
+        let topics = watcher.order.borrow();
+        let online = topics.iter().position(|topic| topic == "spot_home/online");
+        assert_eq!(online, Some(topics.len() - 1), "{topics:#?}");
     });
 }
 

@@ -4,6 +4,8 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
 use std::process::Command;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
@@ -11,7 +13,7 @@ use serde_json::Value;
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 
-use super::{Home, POLICY, WORLD};
+use super::{Home, POLICY, START, WORLD};
 
 const LIMIT: Duration = Duration::from_secs(60);
 
@@ -70,6 +72,71 @@ fn a_channel_that_refuses_is_a_problem_until_it_delivers() {
     write_policy(&home, POLICY);
     let _service = start_again(&home);
     assert!((0..20).any(|_| !is_listed()));
+}
+
+/// Answers every MQTT client that connects with this return code, and holds its connection open.
+fn serve_mqtt(broker: TcpListener, return_code: Arc<AtomicU8>) {
+    std::thread::spawn(move || {
+        let mut clients = Vec::new();
+        for mut client in broker.incoming().map_while(Result::ok) {
+            let connack = [0x20, 2, 0, return_code.load(Ordering::Relaxed)];
+            let _gone = client.read(&mut [0; 256]).and_then(|_| client.write_all(&connack));
+            clients.push(client);
+        }
+    });
+}
+
+/// Waits for the poll after which the broker's problem is `expected`, a code and its severity.
+fn wait_for_mqtt_problem(home: &Home, expected: Option<(&str, &str)>) {
+    let is_as_expected = |_| {
+        // A command is answered after the next turn.
+        home.spot(&["unfreeze", "host3"]);
+        let status = home.json(&["status", "--json"]);
+        let problems = status["problems"].as_array().expect("a list");
+        let found = problems
+            .iter()
+            .filter_map(|problem| problem["code"].as_str().zip(problem["severity"].as_str()))
+            .find(|(code, _)| code.starts_with("mqtt_"));
+        found == expected
+    };
+    assert!((0..2_000).any(is_as_expected), "{expected:?}");
+}
+
+#[test]
+fn a_refused_mqtt_login_is_a_problem_until_the_broker_accepts_it() {
+    const NOT_AUTHORISED: u8 = 5;
+    let home = Home::new();
+    let broker = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = broker.local_addr().expect("it is bound");
+    home.configure(|config| format!("{config}home_assistant: {{ broker: '{address}' }}\n"));
+    let return_code = Arc::new(AtomicU8::new(NOT_AUTHORISED));
+    serve_mqtt(broker, return_code.clone());
+
+    let mut service = home.service();
+    wait_for_mqtt_problem(&home, Some(("mqtt_login_refused", "warning")));
+    let (code, out, _) = home.spot(&["doctor"]);
+    assert_eq!((code, out.matches("refuses spot's login").count()), (1, 1), "{out}");
+
+    return_code.store(0, Ordering::Relaxed);
+    service.says("connected to Home Assistant's MQTT broker");
+    wait_for_mqtt_problem(&home, None);
+    assert_eq!(home.spot(&["doctor"]).0, 0);
+}
+
+#[test]
+fn an_unreachable_mqtt_broker_is_only_a_remark() {
+    let home = Home::new();
+    let dead = free_address();
+    home.configure(|config| format!("{config}home_assistant: {{ broker: '{dead}' }}\n"));
+
+    // It is logged at once, and again when it is listed.
+    let mut service = Running::start(&mut home.service_command(START));
+    service.says("MQTT broker cannot be reached");
+    service.says("MQTT broker cannot be reached");
+    wait_for_mqtt_problem(&home, Some(("mqtt_unreachable", "remark")));
+
+    let (code, out, _) = home.spot(&["doctor"]);
+    assert!(code == 0 && !out.contains("MQTT"), "{out}");
 }
 
 #[test]
