@@ -19,6 +19,7 @@
 //!
 //! **Does not know:** policies, plans, the gate, the ledger.
 
+mod absences;
 mod bulk_actions;
 pub mod client;
 mod counted;
@@ -52,6 +53,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
 
+use absences::Absences;
 use bulk_actions::BulkActions;
 use client::Client;
 pub use counted::{CallCounts, CountingTransport};
@@ -155,6 +157,7 @@ impl JobContext {
 #[derive(Default)]
 struct ResultCache {
     answers: Answers,
+    absences: Absences,
     /// Incremented when hosts are renamed; a job that started under older names is discarded.
     names_generation: u64,
     /// Questions with a running job.
@@ -268,6 +271,17 @@ impl ResultCache {
         }
     }
 
+    /// Drops the errors that only say that a host was away which is back, so that their questions
+    /// are asked again.
+    fn forget_errors_of_absences(&mut self) {
+        for question in self.absences.take_outdated() {
+            if self.answers.get(&question).is_some_and(|stamped| stamped.answer.is_err()) {
+                self.answers.remove(&question);
+                self.unshown.remove(&question);
+            }
+        }
+    }
+
     /// Whether the first answer to a question is still on its way.
     fn awaits_first_answer(&self, question: &Question) -> bool {
         self.pending.contains(question) && !self.failed_once.contains(question)
@@ -368,7 +382,7 @@ impl PveBackend {
             let mut cache = context.cache.borrow_mut();
             cache.is_polling = false;
             if cache.names_generation == names_generation {
-                poll.remember(&mut cache, &context.endpoints());
+                poll.remember(&mut cache, &context.endpoints(), context.clock.now());
                 cache.poll = Some(poll);
             }
             cache.notify_caller(working);
@@ -408,6 +422,7 @@ impl PveBackend {
                 }
                 found = job.retry(&question).await;
             }
+            let unreached = job.take_unreached();
             let working = job.end();
 
             let watch_job = {
@@ -415,7 +430,9 @@ impl PveBackend {
                 cache.pending.remove(&question);
                 cache.failed_once.remove(&question);
                 let needs_watch = found.task_runs() && cache.watched.insert(question.clone());
+                cache.absences.note_unreached(&question, &found, unreached);
                 cache.store_answer(&question, found, names_generation);
+                cache.forget_errors_of_absences();
                 // Begun before the job's guard is passed on, so that time cannot jump in between.
                 let watch_job = needs_watch.then(|| ApiJob::new(&context, context.clock.working()));
                 cache.notify_caller(working);
@@ -644,6 +661,7 @@ impl Backend for PveBackend {
         cache.names_generation += 1;
         cache.poll = None;
         cache.answers.clear();
+        cache.absences = Absences::default();
         cache.listed = None;
         cache.online.clear();
         cache.equipment.clear();

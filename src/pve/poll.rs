@@ -10,7 +10,7 @@
 //! Every member has the same list of tasks. Now and then it is read from one of the others, which
 //! shows without a further request whether the API of that host still answers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_model::{
@@ -318,7 +318,7 @@ impl PollResult {
     }
 
     /// Stores in the cache what later polls and questions need.
-    pub fn remember(&self, cache: &mut ResultCache, endpoints: &Endpoints) {
+    pub fn remember(&self, cache: &mut ResultCache, endpoints: &Endpoints, ended: Moment) {
         if let Some(host) = &self.from {
             cache.backoff_until.remove(host);
         }
@@ -342,6 +342,11 @@ impl PollResult {
                 .map(|node| endpoints.host(&node.node))
                 .collect();
         }
+
+        let present = if self.status.is_some() { cache.online.clone() } else { BTreeSet::new() };
+        cache.absences.note_poll(present, ended);
+        cache.forget_errors_of_absences();
+
         if let Some(guests) = &self.guests {
             cache.guests = guests.clone();
             cache.has_volume_types =

@@ -67,6 +67,11 @@ impl<'a> ApiJob<'a> {
         self.context.clock.now()
     }
 
+    /// The hosts that this job has failed to reach.
+    pub fn take_unreached(&mut self) -> BTreeSet<HostName> {
+        std::mem::take(&mut self.unreached)
+    }
+
     /// Returns the guard, to be passed on with the result.
     pub fn end(self) -> WorkGuard {
         self.working.unwrap_or_default()
