@@ -258,7 +258,7 @@ impl OfflineState {
     fn guests_in_journal(&self, facts: &Facts<'_>) -> Vec<GuestView> {
         let leases = |host| active(facts, host).map(move |lease| (host, lease));
         let shown = |(vmid, record): (&Vmid, &GuestRecord)| {
-            let stop_record = StoppedBySpotView::of(record);
+            let stop_record = StoppedBySpotView::of(&self.ledger, *vmid);
             let asked = GuestLeaseView::of(self.ledger.hosts.keys().flat_map(leases), *vmid);
             let last = record.last.as_ref();
             if stop_record.is_none() && asked.is_none() {
@@ -301,6 +301,8 @@ impl OfflineState {
             stage: state.stage(),
             desired: None,
             since: record.since,
+            out_of_reach: record.is_out_of_reach(),
+            on_since: record.kept_running_since(),
             main_reason: None,
             reasons: Vec::new(),
             holds: self.blocks(Some(name)),

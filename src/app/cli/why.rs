@@ -172,6 +172,14 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
 
 /// Why the guest is off, and how to start it. Empty if it runs.
 fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
+    if let Some(stop) = guest.stop_record.as_ref().filter(|stop| stop.out_of_reach) {
+        return vec![format!(
+            "Its host has been out of reach since {}, so it may still be running. If it has \
+             stopped, spot starts it again when the host is back.",
+            console.when(stop.since)
+        )];
+    }
+
     let mut lines = Vec::new();
     if let Some(stop) = &guest.stop_record {
         let how = show::how_stopped(stop.how);

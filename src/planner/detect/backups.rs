@@ -5,6 +5,7 @@ use spot_model::{Answer, BackupJob, ObservationPart, ObservedTask, Question, Tas
 
 use super::interruptions::EXPLAINS_STOP_FOR;
 use super::{ChangeDetector, whole_seconds};
+use crate::ledger::backups::HOST_OUT_OF_REACH;
 use crate::ledger::{Entry, RESTART_WITHIN, StopCause};
 use crate::reasons::{Facts, backup_resume};
 
@@ -129,12 +130,15 @@ impl ChangeDetector<'_> {
             .then_some(Entry::GuestRestartedByHook { guest: *guest })
     }
 
-    /// The entries for the backups that the ledger has as running, and that no longer run.
+    /// The entries for the backups that the ledger has as running, and that no longer run or
+    /// can no longer be followed.
     fn ended_backups(&self, tasks: &[&ObservedTask]) -> Vec<Entry> {
         let mut entries = Vec::new();
         for (upid, backup) in &self.ledger.backups.running {
             // PVE's task list of a host that is gone no longer changes.
-            let how = if !self.seen.is_member(&backup.host) {
+            let how = if self.ledger.host(&backup.host).is_out_of_reach() {
+                HOST_OUT_OF_REACH.to_owned()
+            } else if !self.seen.is_member(&backup.host) {
                 "its host is gone".to_owned()
             } else if let Some(task) = tasks.iter().find(|task| task.upid == *upid) {
                 let Some(exit_status) = &task.exit_status else { continue };

@@ -31,6 +31,9 @@ const SLOTS_KEPT_FOR: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.
 const MAX_SLOTS: usize = 2_000;
 
+/// Stands in place of the result of a backup whose host was lost. That backup may well go on.
+pub(crate) const HOST_OUT_OF_REACH: &str = "its host is out of reach";
+
 /// PVE's backups since the service has been watching.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

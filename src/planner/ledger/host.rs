@@ -147,6 +147,10 @@ pub struct HostRecord {
     pub member: bool,
     /// When `member` last changed; `None` if the host was never seen.
     pub since: Option<Timestamp>,
+    /// When it had joined the cluster before it was lost. It is dropped once the host is known to
+    /// have booted since. Read it through [`HostRecord::kept_running_since`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub joined_before_loss: Option<Timestamp>,
     /// When its API first answered with quorum after it joined the cluster.
     pub answering: Option<Timestamp>,
     /// When a second answer confirmed that, so that the host may take guests.
@@ -235,6 +239,16 @@ impl HostRecord {
             (Some(_), false, Some(OffRecord { by: LeaveCause::Vanished, .. })) => Presence::Lost,
             (Some(_), false, _) => Presence::Off,
         }
+    }
+
+    /// Whether it has left the cluster without a shutdown, and so may still be running.
+    pub fn is_out_of_reach(&self) -> bool {
+        self.presence() == Presence::Lost && self.off.is_some_and(|off| !off.in_order)
+    }
+
+    /// Since when a host has been on that was out of reach in between, and kept running.
+    pub fn kept_running_since(&self) -> Option<Timestamp> {
+        self.joined_before_loss.filter(|_| self.member && !self.is_boot_undecided())
     }
 
     /// Whether the cause of its boot is not decided yet. That is also so while it is off.
@@ -547,6 +561,7 @@ impl HostRecord {
     fn boot_decided(&mut self, how: BootCause, booted: Timestamp) {
         self.off = None;
         self.ended_wakes.clear();
+        self.joined_before_loss.take_if(|joined| *joined < booted);
         if how == BootCause::Watchdog {
             self.reset_by_watchdog = Some(booted);
         }
@@ -560,6 +575,9 @@ impl HostRecord {
         // A host that has vanished may only be out of reach.
         if cause != LeaveCause::Vanished {
             self.failures.remove(&AttemptKind::AbandonedDrain);
+            self.joined_before_loss = None;
+        } else if self.member {
+            self.joined_before_loss = self.joined_before_loss.or(self.since);
         }
 
         self.set_membership(at, false);

@@ -121,14 +121,23 @@ pub struct StoppedBySpotView {
     /// A sentence that says why it was not migrated, or that its migration is under way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
+    /// Its host is lost, so the guest may still be running. It is started again if it has stopped.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub out_of_reach: bool,
 }
 
 impl StoppedBySpotView {
-    pub fn of(record: &GuestRecord) -> Option<StoppedBySpotView> {
+    pub fn of(ledger: &Ledger, vmid: Vmid) -> Option<StoppedBySpotView> {
+        let record = ledger.guest(vmid);
         let (last, how) = record.stopped()?;
         let why =
             record.not_moved.as_ref().map(|why| format!("It was not migrated, because it {why}."));
-        Some(StoppedBySpotView { how, since: last.at, why })
+        Some(StoppedBySpotView {
+            how,
+            since: last.at,
+            why,
+            out_of_reach: ledger.may_still_run(vmid),
+        })
     }
 
     /// The stop of a guest by a request that is still in flight. The ledger records a stop only
@@ -152,7 +161,7 @@ impl StoppedBySpotView {
             | Request::PowerOff { .. } => return None,
         };
 
-        Some(StoppedBySpotView { how, since: sent.requested_at, why })
+        Some(StoppedBySpotView { how, since: sent.requested_at, why, out_of_reach: false })
     }
 }
 
@@ -222,7 +231,7 @@ pub(super) fn guests(
         let record = ledger.guests.get(&vmid);
         let phase = GuestPhase::of(vmid, guest, ledger.guest(vmid), seen);
         let runs = !guest.template && !phase.is_stopped();
-        let mut stop_record = record.and_then(StoppedBySpotView::of);
+        let mut stop_record = StoppedBySpotView::of(ledger, vmid);
         if stop_record.is_none() && !runs {
             stop_record = StoppedBySpotView::by_request(ledger, vmid);
         }
@@ -350,6 +359,11 @@ impl GuestView {
 
         let signs = list(signs.into_iter().flatten());
         (!signs.is_empty()).then(|| format!("It counts as in use {signs}."))
+    }
+
+    /// Whether it ran when its host was lost, and nobody knows whether it still does.
+    pub fn is_out_of_reach(&self) -> bool {
+        self.stop_record.as_ref().is_some_and(|stop| stop.out_of_reach)
     }
 
     pub fn is_stopped(&self) -> bool {

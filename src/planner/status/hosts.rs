@@ -33,6 +33,14 @@ pub struct HostView {
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
     pub since: Option<Timestamp>,
+    /// It has left the cluster without a shutdown, and may still be running. Its `state` is
+    /// `waking` while `spot` tries to wake it, or while its API responds.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub out_of_reach: bool,
+    /// Since when it has been on, if it was out of reach in between and kept running. `since` is
+    /// then when it returned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_since: Option<Timestamp>,
     /// Why it is on: the first of its `reasons`, or else what keeps it from going off. Absent if it
     /// is not on, or nothing keeps it on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -128,6 +136,16 @@ impl HostView {
         self.may_sleep() && !self.frozen
     }
 
+    /// The state that screens show. A host that is out of reach stays lost during a wake, because
+    /// nothing shows that it was off and is starting now.
+    pub fn shown_state(&self) -> &StateCode {
+        if self.out_of_reach && self.state == StateCode::Starting {
+            &StateCode::Lost
+        } else {
+            &self.state
+        }
+    }
+
     /// Whether it is still on although it should be off: its reasons then say why it goes off.
     pub fn should_be_off(&self) -> bool {
         self.state == StateCode::On && self.desired == Some(Wants::Off)
@@ -154,11 +172,11 @@ impl HostView {
         self.holds.iter().find(|block| block.sentence == main.sentence)
     }
 
-    /// Since when it has been in its state. The field `since` is when it last joined or left the
+    /// Since when it has been in its shown state. The field `since` is when it last joined or left the
     /// cluster, which for a starting host is when it went off.
     pub fn state_since(&self, operations: &[OperationView]) -> Option<Timestamp> {
-        if !self.state.is_in_transition() {
-            return self.since;
+        if !self.shown_state().is_in_transition() {
+            return self.on_since.or(self.since);
         }
         match operations.iter().find(|operation| self.is_switched_by(operation)) {
             Some(operation) => Some(operation.since),
@@ -428,6 +446,8 @@ impl StatusInputs<'_> {
             stage: state.stage(),
             desired: desired.and_then(|desired| desired.wants(record)),
             since: record.since,
+            out_of_reach: record.is_out_of_reach(),
+            on_since: record.kept_running_since(),
             main_reason: self.main_reason(name, mode),
             reasons: desired
                 .iter()

@@ -57,11 +57,11 @@ pub(super) fn framed(
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {
         Some(down) => ("turning off".to_owned(), Some(down.since)),
-        None => (host.state.word().to_owned(), host.state_since(&status.operations)),
+        None => (host.shown_state().word().to_owned(), host.state_since(&status.operations)),
     };
 
     html! {
-        article.host data-state=(host.state) data-going[down.is_some()]
+        article.host data-state=(host.shown_state()) data-going[down.is_some()]
             data-fault[ctx.fault(host).is_some()] data-host=(name) {
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }

@@ -131,7 +131,7 @@ fn was_seen_stopping(guest: &GuestView) -> bool {
 
 /// A guest on a host that is off or starting counts as stopped, because PVE reports no state for it.
 fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
-    if guest.status == RunCode::Running {
+    if guest.status == RunCode::Running || guest.is_out_of_reach() {
         return false;
     }
     let sleeps = ctx.status().hosts.iter().any(|host| {
@@ -217,6 +217,8 @@ fn state_word<'g>(ctx: &PageContext<'_>, guest: &'g GuestView) -> &'g str {
         "waiting"
     } else if guest.stop_record.as_ref().is_some_and(|stop| stop.how == StopCause::Hibernated) {
         "hibernated"
+    } else if guest.is_out_of_reach() {
+        "out of reach"
     } else if is_stopped(ctx, guest) {
         "stopped"
     } else {
@@ -254,7 +256,10 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             dt { "Your request" }
             dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
         }
-        @if let Some(stop) = &guest.stop_record {
+        @if let Some(stop) = &guest.stop_record && stop.out_of_reach {
+            dt { "Out of reach" }
+            dd { "Since " (ctx.when(stop.since)) ". If it has stopped, spot will start it again." }
+        } @else if let Some(stop) = &guest.stop_record {
             dt { "Stopped" }
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"

@@ -99,7 +99,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
     }
 
     let hosts_in = |state: &StateCode| -> Vec<&HostView> {
-        status.hosts.iter().filter(|host| host.state == *state).collect()
+        status.hosts.iter().filter(|host| host.shown_state() == state).collect()
     };
     let are = |hosts: &[&HostView], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };

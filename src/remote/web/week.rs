@@ -42,8 +42,8 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
             div.chart {
                 (coming_chart.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
-                    div.lane data-state=(host.state) {
-                        p.name { (link(hours)) " " span.state { (host.state.word()) } }
+                    div.lane data-state=(host.shown_state()) {
+                        p.name { (link(hours)) " " span.state { (host.shown_state().word()) } }
                         (coming_hours(&coming_chart, hours, &bookings::buttons(&ctx, host)))
                     }
                 }

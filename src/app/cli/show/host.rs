@@ -183,7 +183,7 @@ fn will_stay_on_untested(host: &HostView) -> bool {
 
 /// Whether the host is off, or is being woken and has not appeared yet.
 pub(super) fn is_before_boot(host: &HostView) -> bool {
-    host.state == StateCode::Off || host.stage == StageCode::Calling
+    host.state == StateCode::Off || (host.stage == StageCode::Calling && !host.out_of_reach)
 }
 
 /// When `spot` next tries what one of these blocks prevents.
@@ -260,13 +260,13 @@ pub fn host_briefly(console: &Console, host: &HostView, mode: &ModeCode) -> Stri
 }
 
 pub(super) fn state(console: &Console, host: &HostView) -> String {
-    let style = match &host.state {
+    let style = match host.shown_state() {
         StateCode::On => Style::Green,
         StateCode::Off => Style::Dim,
         state if state.is_in_transition() => Style::Yellow,
         _ => Style::Red,
     };
-    console.style(style, host.state.word())
+    console.style(style, host.shown_state().word())
 }
 
 /// The desired state of a host, if it differs from the present one.

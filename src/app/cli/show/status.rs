@@ -267,6 +267,7 @@ fn guests(console: &Console, status: &Status) -> String {
 pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> String {
     let mut notes = Vec::new();
     match (&guest.stop_record, &guest.status) {
+        (Some(stop), _) if stop.out_of_reach => notes.push("out of reach".to_owned()),
         (Some(stop), _) => notes.push(how_stopped(stop.how).to_owned()),
         // PVE calls the guests of a host that is off `unknown`.
         (None, _) if is_before_boot(host) => notes.push("stopped".to_owned()),

@@ -21,7 +21,12 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         host: "host3".into(),
         status: status.into(),
         left_off: None,
-        stop_record: cause.map(|how| StoppedBySpotView { how, since, why: None }),
+        stop_record: cause.map(|how| StoppedBySpotView {
+            how,
+            since,
+            why: None,
+            out_of_reach: false,
+        }),
         asked: None,
         rule: None,
         in_use: None,

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use spot_model::{BackupDefaults, BackupJob, BackupTarget, HostName, Vmid};
 
 use crate::ledger::backup_results::JobResult;
+use crate::ledger::backups::HOST_OUT_OF_REACH;
 
 pub(super) fn defaults(host: &HostName, defaults: &BackupDefaults) -> String {
     let settings = match (defaults.stops_guests, defaults.has_script) {
@@ -36,13 +37,18 @@ pub(super) fn next_runs(jobs: &[BackupJob]) -> String {
     }
 }
 
+/// This is also said of a backup that is found again when its host is back in reach.
 pub(super) fn began(host: &HostName, storages: &BTreeSet<String>) -> String {
     let storages: Vec<&str> = storages.iter().map(String::as_str).collect();
-    format!("a backup to {} started on {host}", storages.join(" or "))
+    format!("a backup to {} is running on {host}", storages.join(" or "))
 }
 
 pub(super) fn ended(host: &HostName, how: &str) -> String {
-    format!("the backup on {host} ended: {how}")
+    if how == HOST_OUT_OF_REACH {
+        format!("{host} is out of reach, so spot cannot tell whether its backup continues")
+    } else {
+        format!("the backup on {host} ended: {how}")
+    }
 }
 
 pub(super) fn result(job: &str, result: &JobResult) -> String {
