@@ -8,6 +8,7 @@ mod history;
 mod manual;
 mod scene;
 mod time_off;
+mod times;
 mod web;
 
 pub use scene::assert_snapshot;

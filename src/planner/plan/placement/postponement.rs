@@ -361,10 +361,11 @@ fn while_uncertain(
             .filter(|request| request.stops_guest())
             .any(|request| request.hosts() == [host]);
 
-    let unwatched = burst_watch(ctx, guest, load_record(ctx, guest))
-        .filter(|(watch_ends, _)| ctx.set_timer(*watch_ends).is_running())
-        .map(|(_, why)| why);
-    let text = match unwatched {
+    let watch = burst_watch(ctx, guest, load_record(ctx, guest))
+        .filter(|(watch_ends, _)| ctx.set_timer(*watch_ends).is_running());
+    // The minutes for spikes begin only after the watch, and a quiet guest needs none of them.
+    let until = watch.map_or(until, |(watch_ends, _)| until.min(watch_ends));
+    let text = match watch.map(|(_, why)| why) {
         Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
         Some(Unwatched::Gap(LoadGap::OutOfReach)) => {
             coded!(REASONS, "at_work/out_of_reach", guest = guest.vmid)

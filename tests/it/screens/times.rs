@@ -1,0 +1,66 @@
+//! What the screens say while `spot` knows less than usual: after its start, after a backup, and
+//! during a break in the network.
+
+use super::Scene;
+
+/// host2 runs a media server in the evening, and is woken for its backup at 03:00.
+const EVENINGS: &str = "
+home: stock
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }]
+guests:
+  - { vmid: 130, kind: vm, name: jellyfin, host: host2, disks: [{ storage: local-lvm }],
+      onboot: true }
+backups: [{ id: nightly, schedule: '03:00', storage: local, vmid: '130', lasts: 20m }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+  guests: [{ match: { any: true }, otherwise: shutdown, in_use: wait }]
+  policies:
+    - { name: evenings, hosts: [host2], run: [{ from: '17:00', to: '23:00' }] }
+    - { name: backups, hosts: [host2], for_backups: { storage: local } }";
+
+#[test]
+fn a_host_that_is_out_of_reach_is_not_shown_as_off() {
+    let mut scene = Scene::start(&format!(
+        "{EVENINGS}
+begins: Mon 16:30
+events:
+  - {{ at: 'Mon 19:00', partition: [[host1], [host2], [host3]] }}
+  - {{ at: 'Mon 19:08', heal: true }}
+  - {{ at: 'Mon 20:00', crash: host2 }}
+  - {{ at: 'Mon 20:10', cut: host2 }}
+  - {{ at: 'Mon 20:11', mains_back: host2 }}
+  - {{ at: 'Mon 20:11', switch_on: host2 }}
+ends: Mon 21:00"
+    ));
+
+    scene.at("Mon 19:03", "host2 is cut off from the cluster, and jellyfin keeps running");
+    scene.spot("status");
+    scene.spot("why jellyfin");
+
+    scene.at("Mon 19:15", "the network works again");
+    scene.spot("status");
+
+    scene.at("Mon 20:03", "host2 has crashed, and spot tries to wake it");
+    scene.spot("status");
+
+    scene.at("Mon 20:20", "it has been reset");
+    scene.spot("status");
+    scene.matches("out-of-reach");
+}
+
+#[test]
+fn the_watch_after_a_backup_names_its_real_end() {
+    let mut scene = Scene::start(&format!("{EVENINGS}\nbegins: Mon 02:30\nends: Mon 04:00"));
+    for time in ["Mon 03:22", "Mon 03:25"] {
+        scene.at(time, "the backup has ended");
+        scene.spot("why host2");
+    }
+
+    scene.at("Mon 03:35", "nobody has used jellyfin");
+    scene.spot("why host2");
+    scene.matches("watch-after-backup");
+}
