@@ -12,7 +12,7 @@ mod log;
 mod page;
 mod parts;
 mod plugs;
-mod policies;
+pub mod policies;
 mod reload;
 mod trials;
 
@@ -34,7 +34,7 @@ use spot_io::address::Address;
 use spot_io::checks::WithChecks;
 use spot_io::hooks::WithHooks;
 use spot_io::machines::{RealLink, WithMachines};
-use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
+use spot_io::policy_source::{PolicyOrigin, PolicySource, SourceUpdate};
 use spot_model::{Knock, Mode};
 use spot_net::Resolver;
 use spot_pve::{CallCounts, PveBackend};
@@ -43,7 +43,7 @@ use spot_remote::{notify, web};
 use spot_service::journal::{Journal, JournalStore};
 use spot_service::{InboxReceivers, Service, ServiceSettings, Submission};
 use spot_sim::ScaledClock;
-use tokio::sync::{Notify, mpsc, watch};
+use tokio::sync::{mpsc, watch};
 
 use crate::config::Config;
 use crate::logging::LogLevel;
@@ -168,18 +168,17 @@ async fn serve(
 
     let notice_counts = notify::NoticeCounts::default();
     let process_counters = counters(running.clone(), notice_counts.clone(), log.clone());
-    let reload = Arc::new(Notify::new());
     tokio::task::spawn_local(control.clone().serve(listener));
 
     let mut source = PolicySource::new(&config.policies, &config.state);
-    let (reachability, reachability_updates) = watch::channel(Reachability::default());
-    service.watch_policy_source(reachability_updates);
+    let feed = policies::PolicyFeed::new(updates);
+    service.watch_policy_source(feed.reachability.subscribe());
     let (first_update, first_read) = policies_on_disk(&mut source, &config.policies).await;
     if let Some(update) = first_update {
-        updates.send(policies::log_and_convert(update)).await?;
+        feed.updates.send(policies::log_and_convert(update)).await?;
     }
 
-    tokio::task::spawn_local(spot_service::hangups(reload.clone()));
+    tokio::task::spawn_local(spot_service::hangups(feed.reload.clone()));
     let links = Links {
         cluster,
         clock: clock.clone(),
@@ -189,12 +188,7 @@ async fn serve(
         visits: visits.clone(),
         task_faults: service.task_faults(),
         signals: service.signals(),
-        policies: policies::PolicyFeed {
-            updates,
-            reachability,
-            reload,
-            reads: watch::Sender::default(),
-        },
+        policies: feed,
         page_url: watch::Sender::default(),
     };
     let parts = Parts::start(config, links, source, first_read);

@@ -29,7 +29,7 @@ mod progress;
 mod remote;
 mod server;
 
-pub use admin::{Admin, AdminRequest};
+pub use admin::{Admin, AdminRequest, PolicyLocation};
 pub use client::{ControlClient, Subscription};
 pub use history::HistoryDocument;
 use jiff::Timestamp;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use spot_io::policy_source::{PolicySource, Reachability, SourceUpdate};
-use spot_planner::status::ServiceTrouble;
+use spot_planner::status::{PolicyView, Published, ServiceTrouble};
 use spot_policy::text::Diagnostic;
 use spot_service::PolicyUpdate;
 use spot_service::alerts::refused_policy_sentence;
@@ -12,7 +12,8 @@ use tokio::sync::{Notify, mpsc, watch};
 
 use crate::terminal::output;
 
-/// How long `spot reload` waits for the policies. Its client gives up after 45 seconds.
+/// How long `spot reload` and `spot edit` wait until the policies are in force. Their client gives
+/// up after 45 seconds.
 const READ_WITHIN: Duration = Duration::from_secs(15);
 
 /// The channels between a source of policies and the service.
@@ -32,25 +33,59 @@ pub struct Reads {
     last_finished: u64,
     /// Why the newest policies are not in force after the last finished read.
     trouble: Option<ServiceTrouble>,
+    /// The commit of the last valid policy that was sent to the service.
+    commit: Option<String>,
+}
+
+impl Reads {
+    /// Whether `policy` is the result of the last finished read, or that read has failed.
+    fn is_settled(&self, policy: &PolicyView) -> bool {
+        let is_in_force = policy.commit == self.commit && policy.refused.is_none();
+        is_in_force || self.commit.is_none() || self.trouble.is_some()
+    }
 }
 
 impl PolicyFeed {
-    /// Has the source read at once. The future tells why its newest policies are not in force.
-    pub fn read_now(&self) -> impl Future<Output = Option<ServiceTrouble>> + use<> {
+    pub fn new(updates: mpsc::Sender<PolicyUpdate>) -> PolicyFeed {
+        PolicyFeed {
+            updates,
+            reachability: watch::Sender::default(),
+            reload: Arc::default(),
+            reads: watch::Sender::default(),
+        }
+    }
+
+    /// Has the source read at once. The future ends when the service has `published` a status with
+    /// the newest policies, or tells why they are not in force.
+    pub fn read_now(
+        &self,
+        mut published: watch::Receiver<Arc<Published>>,
+    ) -> impl Future<Output = Option<ServiceTrouble>> + use<> {
         let mut reads = self.reads.subscribe();
         // A fetch that is in progress may have missed the push.
         let outdated = reads.borrow().last_started;
         self.reload.notify_one();
 
         async move {
-            let finished = reads.wait_for(|reads| reads.last_finished > outdated);
-            match tokio::time::timeout(READ_WITHIN, finished).await {
-                Ok(Ok(reads)) => reads.trouble.clone(),
-                Ok(Err(_)) | Err(_) => Some(ServiceTrouble {
-                    sentence: "the policies are still being read".to_owned(),
+            let mut unfinished = "the policies are still being read";
+            let settled = async {
+                reads.wait_for(|reads| reads.last_finished > outdated).await.ok()?;
+                unfinished = "the new policy is not in force yet";
+                // The newest read counts, because the source may change again during the wait.
+                published
+                    .wait_for(|now| reads.borrow().is_settled(&now.status.policy))
+                    .await
+                    .ok()?;
+                Some(reads.borrow().trouble.clone())
+            };
+
+            let result = tokio::time::timeout(READ_WITHIN, settled).await;
+            result.ok().flatten().unwrap_or_else(|| {
+                Some(ServiceTrouble {
+                    sentence: unfinished.to_owned(),
                     remedy: "`spot status` will show the result".to_owned(),
-                }),
-            }
+                })
+            })
         }
     }
 }
@@ -67,6 +102,7 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
     let PolicyFeed { updates, reachability, reload, reads } = feed;
     // A branch reports each commit only once, so its refusal is kept for later reloads.
     let mut refusal = None;
+    let mut last_valid = None;
 
     loop {
         // Except before the first read, this waits for the next poll or for a request to reload.
@@ -87,7 +123,10 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
 
         match &update {
             Some(SourceUpdate::Refused { sentence, .. }) => refusal = Some(sentence.clone()),
-            Some(SourceUpdate::Valid { .. } | SourceUpdate::Remembered { .. }) => refusal = None,
+            Some(SourceUpdate::Valid { commit, .. } | SourceUpdate::Remembered { commit, .. }) => {
+                refusal = None;
+                last_valid = Some(commit.id.clone());
+            }
             None => {}
         }
         if let Some(update) = update
@@ -99,6 +138,7 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
         reads.send_modify(|reads| {
             reads.last_finished = reads.last_started;
             reads.trouble = trouble(&source, refusal.as_deref());
+            reads.commit.clone_from(&last_valid);
         });
     }
 }

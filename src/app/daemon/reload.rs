@@ -16,7 +16,7 @@ use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
 use spot_pve::CallCounts;
 use spot_pve::PveBackend;
-use spot_remote::control::{Admin, AdminRequest};
+use spot_remote::control::{Admin, AdminRequest, PolicyLocation};
 use spot_service::{Reload, ReloadSender, ServiceSettings};
 use tokio::sync::{Notify, mpsc};
 
@@ -170,12 +170,21 @@ impl<C: Clock> Reloader<C> {
             Admin::Reload => {
                 // `spot.yaml` comes first, because it may name another source of policies.
                 let mut outcome = self.reload().await;
-                let policy_trouble = self.parts.links.policies.read_now();
+                let policy_trouble = self.read_policies();
                 tokio::task::spawn_local(async move {
                     if let Ok(warnings) = &mut outcome {
                         warnings.extend(policy_trouble.await);
                     }
                     let _ = reply_to.send(outcome.map(|warnings| json!(warnings)));
+                });
+            }
+            Admin::LocatePolicies => {
+                let _ = reply_to.send(Ok(json!(PolicyLocation::from(&config.policies))));
+            }
+            Admin::ReloadPolicies => {
+                let policy_trouble = self.read_policies();
+                tokio::task::spawn_local(async move {
+                    let _ = reply_to.send(Ok(json!(policy_trouble.await)));
                 });
             }
             Admin::Check { host, check } => {
@@ -190,6 +199,11 @@ impl<C: Clock> Reloader<C> {
                 let _ = reply_to.send(Ok(trials::check_senders(&config, &targets)));
             }
         }
+    }
+
+    fn read_policies(&self) -> impl Future<Output = Option<ServiceTrouble>> + use<C> {
+        let links = &self.parts.links;
+        links.policies.read_now(links.control.published.clone())
     }
 
     /// Returns the warnings and what still needs a restart, or why the file was not taken.

@@ -376,3 +376,17 @@ fn on_another_machine_a_reload_says_where_to_run_it() {
     assert_eq!(output.status.code(), Some(2), "{error}");
     assert!(error.contains("run it on the machine where the service runs"), "{error}");
 }
+
+#[test]
+fn the_new_policy_is_in_force_when_a_reload_returns() {
+    let home = Home::new();
+    let _service = home.service();
+
+    for hour in 10..15 {
+        home.write("policies/home.yaml", &POLICY.replace("0 20 ", &format!("0 {hour} ")));
+        assert_eq!(home.spot(&["reload"]).0, 0);
+
+        let agenda = home.json(&["agenda", "--json"]);
+        assert_eq!(agenda["windows"][0]["opens"], format!("2026-11-23T{hour}:00:00Z"));
+    }
+}
