@@ -440,18 +440,20 @@ impl Bundle {
             && times.all(|time| time.duration_since(self.at).unsigned_abs() < CENTURY)
     }
 
-    pub fn policy(&self) -> anyhow::Result<Policy> {
-        let files: Vec<PolicyFile> = self
-            .policies
+    /// The policy files, as JSON that is indented so that it can be edited.
+    pub fn policy_files(&self) -> Vec<PolicyFile> {
+        self.policies
             .iter()
             .enumerate()
             .map(|(at, file)| PolicyFile {
                 name: format!("policies-{}.yaml", at + 1),
-                text: file.to_string(),
+                text: format!("{file:#}\n"),
             })
-            .collect();
+            .collect()
+    }
 
-        let reading = text::read(&files);
+    pub fn policy(&self) -> anyhow::Result<Policy> {
+        let reading = text::read(&self.policy_files());
         let first = reading.faults.first().map(|fault| fault.message.clone());
         reading.policy.with_context(|| {
             format!("the bundle's policies are not valid: {}", first.unwrap_or_default())

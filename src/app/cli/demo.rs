@@ -13,6 +13,7 @@ mod hours;
 mod narrator;
 mod page;
 mod past_week;
+mod policies;
 mod script;
 mod setup;
 mod stories;
@@ -74,6 +75,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
 async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let past_week = args.page.map(|_| past_week::start(&home)).transpose()?;
     let initial_entries = home.initial_entries();
+    let built_in_files = home.policy_files();
     let Home { policy, origin, world, script, days, .. } = home;
     let bundle = origin.bundle();
 
@@ -105,8 +107,10 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
     let (mailbox, submissions) = mpsc::channel(MAILBOX_SIZE);
+    let (policy_sender, policy_updates) = mpsc::channel(1);
     if let Some(((listen, folder), past_week)) = args.page.zip(folder.as_ref()).zip(past_week) {
-        let policies = args.policies.clone().unwrap_or_else(|| folder.policies());
+        let policies = policies::directory(args.policies.as_deref(), &built_in_files, folder)?;
+        policies::follow(&policies, folder, policy_sender).await?;
         let page = page::open(
             listen,
             folder,
@@ -120,11 +124,10 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     } else {
         // This switches the skipping of idle turns on. A page needs a clock that runs evenly.
         publications.get_or_init(|| published.clone());
-    }
 
-    let (policy_sender, policies) = mpsc::channel(1);
-    let commit = policy_name(args).to_owned().into();
-    policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
+        let commit = policy_name(args).to_owned().into();
+        policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
+    }
 
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
@@ -134,7 +137,8 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let user_task = tokio::task::spawn_local(user_task);
 
     let stop = wait_for_end(ended, &output_closed, folder.is_some());
-    let (_backend, store) = service.run(InboxReceivers::new(submissions, policies), stop).await;
+    let inbox = InboxReceivers::new(submissions, policy_updates);
+    let (_backend, store) = service.run(inbox, stop).await;
     user_task.abort();
     let refusals = narrating.await??;
 

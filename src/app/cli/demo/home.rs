@@ -105,6 +105,15 @@ impl Home {
         Ok(Home { policy, origin, world_text, world, script, days })
     }
 
+    /// The text of the policy, unless it comes from `--policies`.
+    pub fn policy_files(&self) -> Vec<PolicyFile> {
+        match &self.origin {
+            Origin::Readme => vec![built_in_file(README_POLICY)],
+            Origin::BuiltIn | Origin::WorldFile => vec![built_in_file(POLICIES)],
+            Origin::Bundle(bundle) => bundle.policy_files(),
+        }
+    }
+
     /// What the journal contains when the service starts.
     pub fn initial_entries(&self) -> Vec<Entry> {
         match &self.origin {
@@ -180,8 +189,11 @@ pub fn readme_world() -> anyhow::Result<Value> {
 }
 
 fn built_in_policy(yaml: &str) -> anyhow::Result<Policy> {
-    let file = PolicyFile { name: "home.yaml".into(), text: yaml.into() };
-    text::read(&[file]).policy.context("the built-in policies are not valid")
+    text::read(&[built_in_file(yaml)]).policy.context("the built-in policies are not valid")
+}
+
+fn built_in_file(yaml: &str) -> PolicyFile {
+    PolicyFile { name: "home.yaml".into(), text: yaml.into() }
 }
 
 /// The built-in cluster, adapted to the policy: its hosts have the policy's MAC addresses, and

@@ -319,6 +319,15 @@ impl Narrator {
     }
 }
 
+/// Whether `entry` is about a policy after the first one, which has no changes.
+fn is_policy_edit(entry: &EntryView) -> bool {
+    match entry.source.as_deref() {
+        Some(Entry::PolicyApplied { changes, .. }) => !changes.is_empty(),
+        Some(Entry::PolicyRefused { .. }) => true,
+        _ => false,
+    }
+}
+
 impl EventPrinter {
     pub fn new(console: Console, format: Format) -> EventPrinter {
         EventPrinter {
@@ -351,7 +360,7 @@ impl EventPrinter {
         if matches!(entry.begun_move(), Some(Move::Wake(_) | Move::Drain(_))) {
             return true;
         }
-        EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit()
+        is_policy_edit(entry) || (EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit())
     }
 
     /// Whether `entry` reports packets that were reported before in the same wake. It also notes

@@ -49,7 +49,8 @@ pub fn price() -> Price {
     Price { per_kwh_millionths: PRICE_MILLIONTHS.into(), currency: "EUR".into() }
 }
 
-/// A folder for the journal, which the page reads from disk; removed at the end of the demo.
+/// A folder for the journal, which the page reads from disk, and for the policy. It is removed at
+/// the end of the demo.
 pub struct JournalFolder(PathBuf);
 
 impl JournalFolder {
@@ -75,6 +76,10 @@ impl JournalFolder {
             }
         }
         Ok(JournalFolder(folder))
+    }
+
+    pub fn path(&self) -> &Path {
+        &self.0
     }
 
     pub fn journal(&self) -> PathBuf {
@@ -152,7 +157,13 @@ pub async fn open<S: Backend>(
          {program} history --week"
     ));
 
-    let editing = web::PolicyEditing::Demo { command: edit_command(policies) };
+    let command = edit_command(policies);
+    output::remark(&format!(
+        "To change the hours or the rules, run this. The demo follows within seconds:\n    {}",
+        output::escaped(&command)
+    ));
+
+    let editing = web::PolicyEditing::Demo { command };
     Ok(Web::new(feed, settings).with_api(api).with_policy_editing(editing).serve(listener))
 }
 
