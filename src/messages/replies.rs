@@ -6,7 +6,7 @@ pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} will be on for {length}{end}{guests}", ""),
     ("up/covered", "{host} will be on anyway{end}{guests}; your request ends at {until}", ""),
-    ("up/anyway", "to keep {host} on longer than that, give a later time with --until", ""),
+    ("up/longer", "to keep {host} on for {length} more: [spot up {host} --until {end}{alone}]", ""),
     (
         "up/idle",
         "your request ends at {until}; if {host} is idle, it will turn off at {off} or later",
@@ -110,6 +110,7 @@ pub const ROWS: &[Row] = &[
         "to turn it off now: [spot down {host}]; spot agenda shows its windows",
     ),
     ("booking/cancel", "to take this back: [spot undo {host} --from {from}]", ""),
+    ("booking/cancel/all", "to take this back: spot undo {hosts} --from {from}", ""),
     ("booking/stays", "{booking} stays; to take it back: [spot undo {host} --from {from}]", ""),
     (
         "booking/not_yours",

@@ -36,7 +36,7 @@ use std::collections::BTreeSet;
 
 pub use agenda::{Agenda, QuietView, WindowPart, WindowView};
 pub use booking_preview::{booking_effects, settled_end};
-pub use bookings::BookingView;
+pub use bookings::{BookingView, typed_time};
 pub use cluster_history::ClusterHistory;
 pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};
 pub use commands::{CommandState, CommandView, CommandWant};

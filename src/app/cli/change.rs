@@ -4,6 +4,7 @@
 use anyhow::Context;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_messages::list;
 use spot_model::HostName;
 use spot_planner::status::{NextSwitch, Status, whole_day};
 use spot_remote::control::Query;
@@ -13,7 +14,7 @@ use super::{
     Cli, DownArgs, LeaseArgs, SkipArgs, UndoArgs, UpArgs, Wait, down_all, show, without_service,
 };
 use crate::client;
-use crate::client::command::{Consent, confirm_and_submit, follow, submit};
+use crate::client::command::{Consent, confirm_and_submit, follow, print_reply_for, submit};
 use crate::client::target::Target;
 use crate::terminal::{Exit, output, parse};
 
@@ -110,22 +111,36 @@ pub async fn undo_each_host(
     args: &UndoArgs,
     command_for: fn(HostName) -> Command,
 ) -> anyhow::Result<Exit> {
+    let has_several_hosts = args.hosts.len() > 1;
     let mut exit = Exit::Success;
-    for host in args.hosts.iter().cloned() {
-        let command = match &args.from {
-            Some(text) => {
-                let now = crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
-                let from = parse::booking(text, &now, &booking_beginnings(service, &host).await?)
-                    .map_err(anyhow::Error::msg)?;
-                Command::CancelBooking { host, from, key: None }
-            }
-            None => command_for(host),
+    for (index, host) in args.hosts.iter().enumerate() {
+        let undone = async {
+            let command = match &args.from {
+                Some(text) => cancellation(service, host, text).await?,
+                None => command_for(host.clone()),
+            };
+            let subject = has_several_hosts.then_some(host);
+            execute_for(cli, service, command, Wait::No, subject).await
         };
-        if execute(cli, service, command, Wait::No).await? != Exit::Success {
-            exit = Exit::Failure;
+
+        match undone.await {
+            Ok(Exit::Success) => {}
+            Ok(_) => exit = Exit::Failure,
+            Err(error) if has_several_hosts => {
+                return Err(error.context(format!("not done for {}", list(&args.hosts[index..]))));
+            }
+            Err(error) => return Err(error),
         }
     }
     Ok(exit)
+}
+
+/// The command that cancels the booking of `host` which begins at the time in `text`.
+async fn cancellation(service: Target<'_>, host: &HostName, text: &str) -> anyhow::Result<Command> {
+    let now = crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
+    let from = parse::booking(text, &now, &booking_beginnings(service, host).await?)
+        .map_err(anyhow::Error::msg)?;
+    Ok(Command::CancelBooking { host: host.clone(), from, key: None })
 }
 
 /// When the bookings of `host` begin.
@@ -141,8 +156,20 @@ async fn booking_beginnings(
 pub(super) async fn execute(
     cli: &Cli,
     service: Target<'_>,
+    command: Command,
+    wait: Wait,
+) -> anyhow::Result<Exit> {
+    execute_for(cli, service, command, wait, None).await
+}
+
+/// Like [`execute`]. With a `subject`, the reply is one of several, and begins with that host and
+/// the outcome.
+async fn execute_for(
+    cli: &Cli,
+    service: Target<'_>,
     mut command: Command,
     wait: Wait,
+    subject: Option<&HostName>,
 ) -> anyhow::Result<Exit> {
     if client::connect_service(service).await?.is_none() {
         if let Some((sentence, remedy)) = client::unresponsive_service(service) {
@@ -171,7 +198,11 @@ pub(super) async fn execute(
     let is_followed = wait == Wait::UntilDone
         && !submitted.other_leases_remain
         && matches!(&submitted.reply, CommandReply::Accepted { follow, .. } if !follow.is_empty());
-    if submitted.print(is_followed)? == Exit::Failure {
+    let printed = match subject {
+        Some(host) => print_reply_for(host, &submitted.reply)?,
+        None => submitted.print(is_followed)?,
+    };
+    if printed == Exit::Failure {
         return Ok(Exit::Failure);
     }
     if submitted.other_leases_remain {

@@ -408,16 +408,35 @@ pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
             Ok(Exit::Success)
         }
         CommandReply::Refused { sentence, remedy } => {
-            let console = output::Console::stdout(crate::now());
-            let why = console.localised(&output::escaped(sentence));
-            print_refusal(&format!("Not done: {why}"), &console.localised(remedy));
-            Ok(Exit::Failure)
+            Ok(print_refused_reply("Not done", sentence, remedy))
         }
         CommandReply::Confirm { sentence } => {
             anyhow::bail!("it still wants a confirmation: {sentence}")
         }
         CommandReply::Preview { .. } => anyhow::bail!("it was only shown, and nothing was done"),
     }
+}
+
+/// Prints the reply for one of several hosts on one line, which begins with the outcome for `host`.
+pub fn print_reply_for(host: &HostName, reply: &CommandReply) -> anyhow::Result<Exit> {
+    match reply {
+        CommandReply::Accepted { sentences, .. } => {
+            let line = format!("Done for {host}: {}", sentences.join("; "));
+            print_on(&output::Console::stdout(crate::now()), std::iter::once(line))?;
+            Ok(Exit::Success)
+        }
+        CommandReply::Refused { sentence, remedy } => {
+            Ok(print_refused_reply(&format!("Not done for {host}"), sentence, remedy))
+        }
+        CommandReply::Confirm { .. } | CommandReply::Preview { .. } => print_reply(reply),
+    }
+}
+
+fn print_refused_reply(outcome: &str, sentence: &str, remedy: &str) -> Exit {
+    let console = output::Console::stdout(crate::now());
+    let why = console.localised(&output::escaped(sentence));
+    print_refusal(&format!("{outcome}: {why}"), &console.localised(remedy));
+    Exit::Failure
 }
 
 fn print_refusal(sentence: &str, remedy: &str) {

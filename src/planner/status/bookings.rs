@@ -98,13 +98,7 @@ impl BookingView {
     /// The beginning of the booking in the form that `spot undo --from` accepts. It is local time
     /// if the policies have a `zone` and the time is unambiguous there, and UTC otherwise.
     pub fn typed_beginning(&self, zone: Option<&TimeZone>) -> String {
-        let unambiguous = zone.filter(|zone| {
-            zone.to_timestamp(zone.to_datetime(self.from)).is_ok_and(|at| at == self.from)
-        });
-        match unambiguous {
-            Some(zone) => zone.to_datetime(self.from).strftime("%Y-%m-%dT%H:%M").to_string(),
-            None => self.from.strftime("%Y-%m-%dT%H:%M+00:00").to_string(),
-        }
+        typed_time(self.from, zone)
     }
 
     /// The booking as the subject of a sentence.
@@ -112,5 +106,15 @@ impl BookingView {
         let BookingView { host, by, from, until, .. } = self;
         let state = self.state();
         format!("the booking by {by} to have {host} {state} from {from:.0} until {until:.0}")
+    }
+}
+
+/// A time as it is typed after `--from` or `--until`: in `zone`, unless it is ambiguous there.
+pub fn typed_time(time: Timestamp, zone: Option<&TimeZone>) -> String {
+    let unambiguous =
+        zone.filter(|zone| zone.to_timestamp(zone.to_datetime(time)).is_ok_and(|at| at == time));
+    match unambiguous {
+        Some(zone) => zone.to_datetime(time).strftime("%Y-%m-%dT%H:%M").to_string(),
+        None => time.strftime("%Y-%m-%dT%H:%M+00:00").to_string(),
     }
 }

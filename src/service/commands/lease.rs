@@ -2,17 +2,18 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
+use jiff::{Timestamp, Unit};
 use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{CommandTag, Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
 use spot_planner::reasons::{ActivePause, idle, pauses, sender};
-use spot_policy::{HostSettings, LONGEST_LEASE};
+use spot_planner::status::typed_time;
+use spot_policy::{HostSettings, LONGEST_LEASE, Policy};
 
 use super::instructions::until_phrase;
 use super::progress::up_id;
-use super::times::{TimeOff, TimeOn};
+use super::times::{TimeOff, TimeOn, extends_nothing};
 use super::{Accepted, CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 /// During a power outage, a booking that begins within this time needs a confirmation, like a lease
@@ -234,6 +235,9 @@ impl CommandContext<'_> {
             Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
         accepted.sentences.extend(sender_warning);
+        if host.tier != Tier::Low {
+            accepted.afterwards.extend(self.how_to_extend(name, &lease, until));
+        }
 
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
@@ -278,21 +282,37 @@ impl CommandContext<'_> {
             return accepted;
         }
 
-        let TimeOn { end, is_on_anyway, hint } = self
+        let TimeOn { end, is_on_anyway } = self
             .forecast
             .and_then(|forecast| forecast.time_on(name, until))
             .unwrap_or_else(|| TimeOn::until(until, false));
-        let mut accepted = Accepted::saying(if is_on_anyway {
+        Accepted::saying(if is_on_anyway {
             text!(REPLIES, "up/covered", host = name, end, guests, until)
         } else {
             text!(REPLIES, "up", host = name, length, end, guests)
-        });
+        })
+    }
 
+    /// For a lease that extends nothing: the command that adds its length to the host's time on.
+    fn how_to_extend(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Option<Text> {
         // A request for a guest has its use also on a host that is on anyway.
-        if lease.guest.is_none() {
-            accepted.afterwards.extend(hint);
+        if lease.guest.is_some() {
+            return None;
         }
-        accepted
+
+        let now = self.now.civil;
+        let present_end = match self.forecast {
+            Some(forecast) => forecast.unextended_end(name, until)?,
+            None => self
+                .last_requested_end(name, &lease.by)
+                .filter(|end| extends_nothing(now, *end, until))?,
+        };
+
+        let length = until.duration_since(now).unsigned_abs();
+        let later = present_end.checked_add(length).ok()?.round(Unit::Minute).ok()?;
+        let end = typed_time(later, self.policy.and_then(Policy::zone));
+        let alone = if lease.alone { " --alone" } else { "" };
+        Some(text!(REPLIES, "up/longer", host = name, length = exactly(length), end, alone))
     }
 
     /// When a host goes off at the earliest, if idleness can end its new `lease`.

@@ -3,11 +3,16 @@
 //!
 //! Without a forecast, and beyond its seven days, a reply states only the command's own times.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
-use spot_messages::{Text, text};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::Published;
 use spot_planner::status::week::{DAYS, HostHours, Outlook, forecast_end, time_words};
+
+/// A request that adds no more than this to a host's time on counts as adding nothing. That happens
+/// when a user repeats `--for 2h` to get two more hours.
+const NEGLIGIBLE_GAIN: Duration = Duration::from_mins(5);
 
 /// The forecast after a command, and the state before it to compare with.
 pub(crate) struct CommandForecast<'a> {
@@ -23,8 +28,6 @@ pub(super) struct TimeOn {
     pub end: String,
     /// The host would be on for at least as long without the request.
     pub is_on_anyway: bool,
-    /// How to get more time, if the request adds none.
-    pub hint: Option<Text>,
 }
 
 /// The first time off of a host after a `spot down`.
@@ -47,7 +50,7 @@ pub(super) struct Wake {
 impl TimeOn {
     pub(super) fn until(end: Timestamp, is_certain: bool) -> TimeOn {
         let end = format!(", until {}", time_words(end, is_certain));
-        TimeOn { end, is_on_anyway: false, hint: None }
+        TimeOn { end, is_on_anyway: false }
     }
 }
 
@@ -77,17 +80,20 @@ impl<'a> CommandForecast<'a> {
             } else {
                 format!(", and stays on after that ({why})")
             };
-            return Some(TimeOn { end, is_on_anyway, hint: None });
+            return Some(TimeOn { end, is_on_anyway });
         }
 
         let why = hours.cause_of_end(until, off.earliest)?;
         let time = time_words(off.earliest, off.is_certain());
         let stays = if is_on_anyway { "" } else { ", and stays on" };
-        Some(TimeOn {
-            end: format!("{stays} until {time} ({why})"),
-            is_on_anyway,
-            hint: is_on_anyway.then(|| text!(REPLIES, "up/anyway", host)),
-        })
+        Some(TimeOn { end: format!("{stays} until {time} ({why})"), is_on_anyway })
+    }
+
+    /// When `host` would have gone off without a request that ends at `until`, if that request
+    /// extends nothing.
+    pub(super) fn unextended_end(&self, host: &HostName, until: Timestamp) -> Option<Timestamp> {
+        let end = hours_of(self.before, host)?.power_off_after(self.now()).earliest;
+        (end < self.outlook.end() && extends_nothing(self.now(), end, until)).then_some(end)
     }
 
     /// The earliest time at which `host` may go off, but not before `from`.
@@ -139,6 +145,12 @@ impl<'a> CommandForecast<'a> {
     fn now(&self) -> Timestamp {
         self.after.status.at
     }
+}
+
+/// Whether a request from `now` `until` then adds nothing for a host that is on until `end` anyway.
+pub(super) fn extends_nothing(now: Timestamp, end: Timestamp, until: Timestamp) -> bool {
+    let is_on_for_a_while = now + NEGLIGIBLE_GAIN < end;
+    until <= end || (is_on_for_a_while && until <= end + NEGLIGIBLE_GAIN)
 }
 
 fn hours_of(published: &Published, host: &HostName) -> Option<HostHours> {
