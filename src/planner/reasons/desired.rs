@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, coded};
+use spot_messages::{ReasonCode, coded, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::facts::Facts;
@@ -61,7 +61,11 @@ impl ReasonText {
 
 impl From<&Reason> for ReasonText {
     fn from(reason: &Reason) -> ReasonText {
-        let Reason { code, sentence, since, until, .. } = reason.clone();
+        let Reason { code, mut sentence, since, until, latest_end, .. } = reason.clone();
+        if let (None, Some(end)) = (until, latest_end) {
+            let end = format!("{end:.0}");
+            sentence = phrase!(REASONS, "at_work/limit", use_of_guest = sentence, end);
+        }
         ReasonText { code, sentence, since: Some(since), until }
     }
 }

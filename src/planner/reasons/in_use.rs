@@ -176,9 +176,18 @@ fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
     let reason = match guest.record.manual_stop_since(brought.at) {
         Some(shut) => after_shutdown(facts, guest, brought, shut)?,
         None if only_sends_since(facts, guest).is_some() => return None,
-        None => while_in_use(facts, guest, brought.at, brought.at + BROUGHT_UP_AT_MOST)?,
+        None => Reason {
+            latest_end: Some(latest_end(guest, brought)),
+            ..while_in_use(facts, guest, brought.at, brought.at + BROUGHT_UP_AT_MOST)?
+        },
     };
     Some(Reason { guests: GuestScope::Only(guest.vmid), ..reason })
+}
+
+/// Until when at the latest a guest that a person brought up keeps its host on.
+fn latest_end(guest: Guest<'_>, brought: BroughtUp) -> Timestamp {
+    let closes = own_window_closes(guest, brought.at).unwrap_or(Timestamp::MAX);
+    closes.min(brought.at + BROUGHT_UP_AT_MOST)
 }
 
 /// The reason that a guest gives its host while it is in use, until `limit` at the latest.
@@ -200,7 +209,8 @@ pub fn while_in_use(
         UseState::Uncertain | UseState::Unused => return None,
     };
 
-    (facts.now < limit).then(|| Reason { until, ..Reason::new(ReasonSource::Use, text, since) })
+    let reason = Reason::new(ReasonSource::Use, text, since);
+    (facts.now < limit).then_some(Reason { until, latest_end: Some(limit), ..reason })
 }
 
 /// The reason that keeps a host on for a while after a user has shut down the guest that they were
@@ -227,11 +237,8 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             && let Some(brought) = brought_up(facts, guest)
             && !brought.used
         {
-            let closes = own_window_closes(guest, brought.at).unwrap_or(Timestamp::MAX);
-            entries.push(Entry::GuestInUse {
-                guest: guest.vmid,
-                until: closes.min(brought.at + BROUGHT_UP_AT_MOST),
-            });
+            let until = latest_end(guest, brought);
+            entries.push(Entry::GuestInUse { guest: guest.vmid, until });
         }
     }
     entries

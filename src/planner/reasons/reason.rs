@@ -14,6 +14,8 @@ pub struct Reason {
     pub since: Timestamp,
     /// `None`: until its cause ends.
     pub until: Option<Timestamp>,
+    /// When the use of a guest stops counting at the latest. It is only shown.
+    pub latest_end: Option<Timestamp>,
     pub guests: GuestScope,
 }
 
@@ -142,7 +144,15 @@ impl ReasonSource {
 impl Reason {
     /// A reason without an end that brings no guests.
     pub fn new(source: ReasonSource, (code, sentence): (&str, String), since: Timestamp) -> Reason {
-        Reason { source, code: code.into(), sentence, since, until: None, guests: GuestScope::None }
+        Reason {
+            source,
+            code: code.into(),
+            sentence,
+            since,
+            until: None,
+            latest_end: None,
+            guests: GuestScope::None,
+        }
     }
 
     /// Its kind, by which reasons are ranked.
