@@ -14,15 +14,17 @@ pub mod zones;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+pub use changes::print_list as print_changes;
 use cluster::ClusterComparison;
 pub use cluster::why_no_answer;
+pub use config_file::is_config_file;
 pub use diagnosis::Diagnosis;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
 use spot_policy::Policy;
-use spot_policy::text::{self, Diagnostic, PolicyFile, Severity, SourceMarks};
+use spot_policy::text::{self, Diagnostic, ParsedPolicy, PolicyFile, Severity, SourceMarks};
 
 use crate::config::Config;
 use crate::config_path::ConfigPath;
@@ -85,7 +87,7 @@ struct DiagnosticView<'a> {
 
 pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit> {
     if let Some(path) = args.path.as_deref()
-        && config_file::is_config_file(path, config)
+        && is_config_file(path, config)
     {
         return check_config(path, args);
     }
@@ -97,12 +99,8 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     }
 
     let files = origin.newest(&state).await;
-    let reading = files.read_from(crate::now());
+    let reading = read_with_warnings(config, &files, args.live);
     let mut faults = reading.faults;
-    faults.extend(zones::differences(&reading.marks, crate::now()));
-    if let Some(policy) = &reading.policy {
-        faults.extend(mismatches_with_config(config, policy, &reading.marks, args.live));
-    }
 
     let comparison = match &reading.policy {
         Some(policy) if args.live => {
@@ -147,6 +145,23 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     }
 
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
+}
+
+/// The policy of `files`, with the errors and warnings that `spot check` reports about them.
+pub fn examine(config: &ConfigPath, files: &PolicyRevision) -> ParsedPolicy {
+    let live = false;
+    let mut reading = read_with_warnings(config, files, live);
+    sort_by_position(&mut reading.faults);
+    reading
+}
+
+fn read_with_warnings(config: &ConfigPath, files: &PolicyRevision, live: bool) -> ParsedPolicy {
+    let mut reading = files.read_from(crate::now());
+    reading.faults.extend(zones::differences(&reading.marks, crate::now()));
+    if let Some(policy) = &reading.policy {
+        reading.faults.extend(mismatches_with_config(config, policy, &reading.marks, live));
+    }
+    reading
 }
 
 /// The faults come from several checks, and are shown in the order of the files.
@@ -196,7 +211,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         })?,
         CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
         CheckFormat::Human => {
-            output::raw(render_faults(&faults, &[]).as_bytes())?;
+            print_faults(&faults, &[])?;
             if valid {
                 output::line(&format!("{}: valid (its secrets were not read)", escaped(&name)))?;
             }
@@ -259,7 +274,7 @@ fn valid_policy(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<
 
 /// The source of the policies: the given path, the one in `spot.yaml`, or the present folder; and
 /// the state folder, which only a branch needs. `usage` shows how the command takes a path.
-fn locate_policies(
+pub fn locate_policies(
     config: &ConfigPath,
     named: Option<&Path>,
     usage: &str,
@@ -295,7 +310,7 @@ fn print_result(
     faults: &[Diagnostic],
     errors: usize,
 ) -> anyhow::Result<()> {
-    output::raw(render_faults(faults, files).as_bytes())?;
+    print_faults(faults, files)?;
     if errors == 0 {
         let many = match files.len() {
             1 => "1 file".to_owned(),
@@ -306,12 +321,14 @@ fn print_result(
     Ok(())
 }
 
-fn render_faults(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
-    if output::colourful() {
+/// Prints errors and warnings, each with its line from `files`.
+pub fn print_faults(faults: &[Diagnostic], files: &[PolicyFile]) -> anyhow::Result<()> {
+    let rendered = if output::colourful() {
         text::render_coloured(faults, files)
     } else {
         text::render(faults, files)
-    }
+    };
+    Ok(output::raw(rendered.as_bytes())?)
 }
 
 fn diagnostic_view(fault: &Diagnostic) -> DiagnosticView<'_> {

@@ -11,6 +11,7 @@ mod change;
 mod completions;
 mod demo;
 mod down_all;
+mod edit;
 mod history;
 mod job;
 mod manual;
@@ -79,6 +80,9 @@ pub enum CliCommand {
     Cluster(ClusterCommand),
     /// Show when each host will be on in the coming days
     Agenda(AgendaArgs),
+    /// Change the policy in an editor: the hours of hosts, and the rules for guests
+    #[command(long_about = edit::HELP)]
+    Edit(edit::EditArgs),
     /// Check policy files or spot.yaml for errors
     Check(check::CheckArgs),
     /// Set everything up, from the API token to a working policy
@@ -496,6 +500,7 @@ fn print_error(error: &anyhow::Error) {
 fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
     match &cli.command {
         CliCommand::Check(args) => block_on(check::check(&cli.config_path, args)),
+        CliCommand::Edit(args) => block_on(edit::edit(&cli.config_path, args, cli.yes)),
         CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.config_path, args)),
         CliCommand::Demo(args) => block_on(demo::demo(args, cli.yes)),
         CliCommand::Simulate(args) => block_on(simulate::simulate(args)),

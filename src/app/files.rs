@@ -4,9 +4,9 @@
 //! A mode is set exactly, whatever the umask: root writes these files, and the service reads them
 //! as another user.
 
-use std::fs::Permissions;
+use std::fs::{File, Permissions};
 use std::io::Write as _;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
@@ -66,16 +66,59 @@ pub fn back_up(path: &Path) -> anyhow::Result<PathBuf> {
 
 /// Gives an existing file a new text, and keeps a copy. Its owner, its mode and a link to it stay.
 pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
-    use std::os::unix::fs::{MetadataExt, chown};
     let cannot_write = || format!("cannot write {}", path.display());
-    let file = path.canonicalize().with_context(cannot_write)?;
-    let old = file.metadata().with_context(cannot_write)?;
+    let mut replacement = Replacement::begin(path).with_context(cannot_write)?;
+    replacement.write(text.as_bytes()).with_context(cannot_write)?;
 
-    let temporary = file.with_extension("changed");
-    write_file(&temporary, text, old.mode() & 0o777)?;
-    chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot_write)?;
-    back_up(&file)?;
-    std::fs::rename(&temporary, &file).with_context(cannot_write)
+    back_up(&replacement.file)?;
+    replacement.finish().with_context(cannot_write)
+}
+
+/// The next version of an existing file, with its owner and its mode. It is written beside that
+/// file under a hidden name, and is removed again unless it is finished.
+pub struct Replacement {
+    /// The old file, behind any symbolic links.
+    file: PathBuf,
+    temporary: PathBuf,
+    handle: File,
+}
+
+impl Replacement {
+    /// Fails if this user cannot create a file there, or cannot give it the owner of the old one.
+    pub fn begin(path: &Path) -> std::io::Result<Replacement> {
+        let file = path.canonicalize()?;
+        let old = file.metadata()?;
+
+        let template = file.with_file_name(".spot-XXXXXX");
+        let (descriptor, temporary) = nix::unistd::mkstemp(&template)?;
+        let replacement = Replacement { file, temporary, handle: File::from(descriptor) };
+
+        fchown(&replacement.handle, Some(old.uid()), Some(old.gid()))?;
+        replacement.handle.set_permissions(old.permissions())?;
+        Ok(replacement)
+    }
+
+    pub fn write(&mut self, contents: &[u8]) -> std::io::Result<()> {
+        self.handle.write_all(contents)?;
+        self.handle.sync_all()
+    }
+
+    /// Puts the new file in place of the old one, so that no reader gets half a file.
+    pub fn finish(self) -> std::io::Result<()> {
+        std::fs::rename(&self.temporary, &self.file)?;
+        // The file is replaced already, so a directory that cannot be synced is no failure.
+        if let Some(Ok(directory)) = self.file.parent().map(File::open) {
+            let _ = directory.sync_all();
+        }
+        Ok(())
+    }
+}
+
+impl Drop for Replacement {
+    fn drop(&mut self) {
+        // After `finish`, no file has this name.
+        let _ = std::fs::remove_file(&self.temporary);
+    }
 }
 
 /// Writes a temporary file and renames it, so that no reader gets half a file.

@@ -45,7 +45,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("remedy/rule_nodes", "add {not_to} to the nodes of rule {name} (`ha-manager rules set`)", ""),
     ("remedy/rule_keys", "set {keys} in the rule of guest {vmid}", ""),
-    ("remedy/rule_new", "add this rule under `guests:` in your policy: `{rule}`", ""),
+    (
+        "remedy/rule_new",
+        "run `spot edit` and add this rule under `guests:` in the policy: `{rule}`",
+        "",
+    ),
     ("remedy/resume", "spot up --guest {vmid} resumes it now", ""),
     ("remedy/start", "start guest {vmid} manually to see why", ""),
     ("remedy/startall", "wait; the task log of {host} shows how far PVE is", ""),

@@ -16,6 +16,7 @@ use jiff::Timestamp;
 pub use spot_messages::NOTHING;
 use spot_messages::{POLICIES, fill};
 use spot_model::HostName;
+pub use windows::no_open_window;
 use windows::{dated, later, windows};
 
 use super::keys::{KeyChange, Section};

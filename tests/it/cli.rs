@@ -8,6 +8,7 @@ mod another_hour;
 mod bookings;
 mod bundle;
 mod demo;
+mod edit;
 mod guests_in_use;
 mod one_subject;
 mod outlook;

@@ -1,5 +1,6 @@
 //! `spot check --against REV`: what the policies change, in the sentences of the journal.
 
+use jiff::Timestamp;
 use spot_io::policy_source::{PolicyOrigin, read_at_revision};
 use spot_policy::preview::preview;
 use spot_policy::{Policy, text};
@@ -35,7 +36,6 @@ pub(super) async fn since(
     })
 }
 
-/// Prints a list that is also Markdown, with times in the zone of the policy.
 pub(super) fn print(
     revision: &str,
     changes: &[String],
@@ -45,11 +45,23 @@ pub(super) fn print(
     if format == CheckFormat::Json {
         return Ok(());
     }
+    output::line("")?;
+    print_list(&format!("Compared with {revision}:"), changes, policy, crate::now())
+}
+
+/// Prints a list that is also Markdown, with times in the zone of the policy.
+pub fn print_list(
+    title: &str,
+    changes: &[String],
+    policy: &Policy,
+    now: Timestamp,
+) -> anyhow::Result<()> {
+    let mut console = Console::stdout(now);
     if let Some(zone) = policy.zone() {
-        output::set_time_zone(zone.clone());
+        console = console.in_zone(zone.clone());
     }
-    let console = Console::stdout(crate::now());
-    output::line(&format!("\n{}", escaped(&format!("Compared with {revision}:"))))?;
+
+    output::line(&escaped(title))?;
     for change in changes {
         output::line(&format!("- {}", console.localised(&escaped(change))))?;
     }

@@ -14,7 +14,7 @@ pub use program::is_program;
 use program::{Ending, Program};
 use ring::rand::{SystemRandom, generate};
 pub use rolling::drain;
-use signals::Signals;
+pub use signals::Signals;
 use spot_messages::phrase;
 use spot_model::HostName;
 use spot_service::{Command, CommandReply, JobStep};

@@ -12,9 +12,10 @@ use super::Cli;
 use crate::terminal::{Exit, output};
 
 /// The commands by task, in the order of `--help` and of the reference.
-const GROUPS: [(&str, &[&str]); 6] = [
+const GROUPS: [(&str, &[&str]); 7] = [
     ("See what is going on", &["status", "why", "plan", "agenda", "history", "quorum"]),
     ("Switch hosts on and off", &["up", "down", "skip", "undo", "release"]),
+    ("Change hours and rules", &["edit"]),
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
     (
         "Set up and check",
@@ -102,6 +103,11 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
     ("run", &["spot --config spot.yaml run"], &["0: the service was stopped"]),
     ("reload", &["spot reload"], &["0: the service loaded spot.yaml", "1: the service refused it"]),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
+    (
+        "edit",
+        &["spot edit", "spot edit policies", "spot edit policies/home.yaml"],
+        &["0: the file was saved, or is unchanged", "1: nothing could be saved, or you gave up"],
+    ),
     ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (
         "setup",
@@ -283,7 +289,9 @@ const SYNONYMS: [(&str, &str); 11] = [
 ];
 
 const GUEST_TIP: &str = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
-const SCHEDULE_TIP: &str = "`spot agenda` shows the schedule, and `spot advise` helps to change it";
+const SCHEDULE_TIP: &str =
+    "`spot edit` changes the hours and the rules for guests, and `spot agenda` shows the hours";
+const EXTEND_TIP: &str = "`spot up HOST --until 23:30` keeps a host on for longer";
 const LINK_TIP: &str = "for a link that wakes a host, see \"Give the family a link\" in the manual";
 const HOLIDAY_TIP: &str =
     "`spot down --all --from \"Fri 18:00\" --for 14d` keeps the hosts off for two weeks";
@@ -291,8 +299,12 @@ const END_TIP: &str = "`--from` needs an end, as in `spot down HOST --from tomor
 const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
 
 /// Words that are no command, each with a tip on where to find what the user may be looking for.
-const TIPS: [(&str, &str); 9] = [
+const TIPS: [(&str, &str); 13] = [
     ("schedule", SCHEDULE_TIP),
+    ("set", SCHEDULE_TIP),
+    ("hours", SCHEDULE_TIP),
+    ("policy", SCHEDULE_TIP),
+    ("extend", EXTEND_TIP),
     ("link", LINK_TIP),
     ("holiday", HOLIDAY_TIP),
     ("saved", SAVINGS_TIP),
@@ -389,6 +401,9 @@ mod tests {
             ("stop", "spot down --guest"),
             ("start", "spot up --guest"),
             ("savings", "spot status --verbose"),
+            ("set", "`spot edit`"),
+            ("hours", "`spot edit`"),
+            ("extend", "`spot up HOST --until"),
             ("hlep", "'help'"),
         ] {
             let error_text = proposed(typed);

@@ -6,8 +6,8 @@ use super::{Span, UnitCommand};
 const GUEST_NOUNS: [&str; 3] = ["guest", "vm", "ct"];
 
 /// The commands that read `spot.yaml`.
-const COMMANDS: &str = "advise agenda check doctor down drain freeze history init notify plan \
-    quorum release reload run setup skip status test-wake undo undrain unfreeze up why";
+const COMMANDS: &str = "advise agenda check doctor down drain edit freeze history init notify \
+    plan quorum release reload run setup skip status test-wake undo undrain unfreeze up why";
 
 const UNIT_COMMANDS: [(&str, UnitCommand); 6] = [
     ("systemctl reload spot", UnitCommand::Reload),

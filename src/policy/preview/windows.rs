@@ -251,11 +251,7 @@ fn describe_next_window(
     let after = first(is);
 
     match (open(before), open(after), after) {
-        (true, false, _) => {
-            return changes.push(format!(
-                "{name} has no open window now; without another reason it goes off in half an hour"
-            ));
-        }
+        (true, false, _) => return changes.push(no_open_window(name)),
         (false, true, Some((_, closes))) if closes < end => {
             return changes.push(format!("{name} has an open window now, until {closes}"));
         }
@@ -279,6 +275,11 @@ fn describe_next_window(
         let shift = shift(closed, closes);
         changes.push(format!("the next window of {name} closes {shift}"));
     }
+}
+
+/// The sentence about a host that loses the window which is open now.
+pub fn no_open_window(name: &HostName) -> String {
+    format!("{name} has no open window now; without another reason it goes off in half an hour")
 }
 
 fn total(periods: &[WindowPeriod]) -> Duration {

@@ -23,10 +23,16 @@ hosts:
 policies:
   - { name: evenings, hosts: [host2], run: [{ from: '17:00', to: '22:00' }] }
 ";
-/// Stands in for what needs root and systemd.
+/// Stands in for what needs root, systemd or a person at a terminal.
 const FUNCTIONS: &str = r#"
 apt() { :; }
-spot() { "$SPOT" --config "$HOME/spot.yaml" "$@"; }
+spot() {
+    if [ "$1" = edit ]; then
+        VISUAL="sed -i s/22:00/23:30/" script -qefc "'$SPOT' --config ~/spot.yaml --yes $*" /dev/null
+    else
+        "$SPOT" --config "$HOME/spot.yaml" "$@"
+    fi
+}
 systemctl() { [ "$*" = "reload spot" ] && spot reload; }
 "#;
 /// The service runs as `spot`, and the repository belongs to root. With this variable, git treats
@@ -76,9 +82,8 @@ fn a_push_to_a_repository_on_the_host_takes_effect() {
     service.says("(\"Add the policy from spot setup\" by Your Name)");
 
     fs::remove_dir_all(home.path("policies")).expect("removed");
-    home.write("spot-policies/policies/home.yaml", &POLICY.replace("22:00", "23:30"));
     let said = shell(&home, &blocks(&home, "Changing a policy", "sh").concat());
-    assert!(said.contains("Compared with HEAD"), "{said}");
+    assert!(said.contains("host2 is scheduled for"), "{said}");
     let line = service.says("\"Longer evenings\" by Your Name");
     assert!(line.contains("it changes") && line.contains("evenings"), "{line}");
 

@@ -17,6 +17,31 @@ fn keeping_a_host_on_for_longer() {
 }
 
 #[test]
+fn replies_give_the_next_command() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00");
+    scene.at("Mon 18:30", "anna wants two more hours, twice");
+    for command in [
+        "up host2 --for +2h --no-wait",
+        "up host2 --until 2026-01-06T01:00 --no-wait",
+        "up host3 --for 2h --no-wait",
+    ] {
+        scene.spot(command);
+    }
+
+    scene.at("Mon 18:33", "she repeats a request");
+    scene.spot("up host3 --for +2h --no-wait");
+
+    scene.at("Mon 18:40", "she books a holiday, and takes it back");
+    scene.spot("down --all --from Fri --for 14d");
+    scene.spot("undo host2 host3 --from 2026-01-09T00:00");
+
+    scene.at("Mon 18:45", "only one of two hosts has something to undo");
+    scene.spot("release host2");
+    scene.spot("undo host2 host3");
+    scene.matches("next-command");
+}
+
+#[test]
 fn keeping_a_host_on_promises_no_power_off_in_a_dry_run() {
     let mut scene = Scene::start(
         "home: three-tiers\nsettings: { mode: dry-run }\nhosts: [{ name: host2, state: on }]\n\
@@ -221,6 +246,7 @@ fn wrong_guesses_show_the_form_that_works() {
         "holiday",
         "skip host2 tonight",
         "schedule",
+        "extend host2",
         "link",
         "saved",
         "up host3 --until tonight",
