@@ -82,7 +82,7 @@ async fn high_availability(
     }
 
     let guests = list(&services);
-    results.good("spot moves HA guests one by one, because PVE's API offers no maintenance mode");
+    results.good("spot moves HA guests one by one");
     if options.as_ref().is_ok_and(|options| options.rebalances) {
         results.warning(
             "the HA manager balances guests by itself, and may fill a host that spot has just \
