@@ -16,6 +16,7 @@ mod judging;
 mod runs;
 #[cfg(test)]
 mod tests;
+mod words;
 
 use std::time::Duration;
 

@@ -11,6 +11,7 @@
 
 mod date;
 mod nth;
+mod words;
 
 use std::str::FromStr;
 
@@ -19,6 +20,7 @@ use jiff::ToSpan;
 use jiff::civil::{Date, DateTime, Time};
 
 use self::nth::Nth;
+pub(crate) use self::words::clock;
 use super::dialects;
 
 /// The civil times that a cron expression matches. Expressions that match the same times are equal.

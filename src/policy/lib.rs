@@ -33,6 +33,7 @@ mod outlook;
 mod patterns;
 pub mod preview;
 mod rest_when;
+mod rule_words;
 mod rules;
 pub mod scalars;
 pub mod schema;

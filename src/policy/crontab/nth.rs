@@ -73,6 +73,19 @@ impl Nth {
         has(week_of_month) || (is_in_last_week && has(LAST))
     }
 
+    /// `first Sat`, `last Fri`.
+    pub(super) fn in_words(self) -> Vec<String> {
+        const ORDINALS: [&str; PLACES.len()] =
+            ["first", "second", "third", "fourth", "fifth", "last"];
+
+        let mut words = Vec::new();
+        for (ordinal, days) in ORDINALS.iter().zip(self.0) {
+            let days = (0..7).filter(|day| days & 1 << day != 0);
+            words.extend(days.map(|day| format!("{ordinal} {}", WEEKDAY.show(day))));
+        }
+        words
+    }
+
     /// The days of the week that occur at any place.
     pub(super) fn weekdays(self) -> u64 {
         self.0.iter().fold(0, |all, days| all | u64::from(*days))
