@@ -91,7 +91,7 @@ pub const ROWS: &[Row] = &[
     ("night", "{host} stays on: {why}", ""),
     ("preemptible", "there is room for it", ""),
     ("found_on", "spot found it running", "[spot down {host}]"),
-    ("found_on/brief", "on since before spot started", ""),
+    ("found_on/brief", "it was on when spot started", ""),
     ("came_back", "it came up again right after its power-off", "[spot down {host}]"),
     ("guest_by_hand", "guest {guest} was started manually", "[spot down {host}]"),
     (

@@ -19,6 +19,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("down", "{host} will {first}stay off until {until}", ""),
+    ("down/again", "{host} will {first}be on again at {time}", ""),
     (
         "down/voter",
         "{host} can provide the vote that the quorum needs from {voter}: [spot up {host}]",
@@ -38,7 +39,7 @@ pub const ROWS: &[Row] = &[
         "{lease} does not come back, because {host} has not stayed on. To ask again: [spot up {host}]",
         "",
     ),
-    ("drain", "{host} is drained, and will stay on [until spot undrain {host}]", ""),
+    ("drain", "{host} will be drained, and stay on [until spot undrain {host}]", ""),
     (
         "drain/off",
         "{host} is off and stays off; no guest is moved to it [until spot undrain {host}]",
@@ -50,8 +51,8 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("drain/own", "spot itself runs in {kind} {guest} and does not move it; move it yourself", ""),
-    ("undrain", "{host} is no longer drained; guests may return", ""),
-    ("release/pause", "{host} follows its schedule again", ""),
+    ("undrain", "{host} will take guests again", ""),
+    ("release/pause", "{host} will follow its schedule again", ""),
     (
         "freeze",
         "{host} and its guests will stay exactly as they are [until spot unfreeze {host}]",

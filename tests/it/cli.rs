@@ -239,7 +239,7 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
     assert_eq!(code, 0, "{out}{err}");
 
     let (code, out, err) = home.spot(&["drain", "host3"]);
-    assert!(code == 0 && out.starts_with("host3 is drained"), "{code}: {out}{err}");
+    assert!(code == 0 && out.starts_with("host3 will be drained"), "{code}: {out}{err}");
     let (before, _) = out.split_once("top  will be migrated to host1").expect(&out);
     assert!(before.contains("Guests on host3:\n  desk") && !before.contains("moved"), "{out}");
     assert_eq!((&host3()["emptying"], &host3()["guests"]), (&true.into(), &serde_json::json!([])));

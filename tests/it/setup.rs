@@ -661,7 +661,7 @@ fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk(
 #[ignore = "slow; tests/run setup runs it"]
 fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
     for (backup_lasts, words) in
-        [("16m", "the test wake has passed"), ("2h", "test wake of host2 is cancelled")]
+        [("16m", "the test wake has passed"), ("2h", "cancels the test wake of host2")]
     {
         let task = format!("task: {{ host: host2, kind: vzdump, for: {backup_lasts} }}");
         let world = WORLD.replace("wol: disarmed", "wol: armed");

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{HostWeek, OnTimes, Week, WeekPeriod};
+use spot_planner::status::week::{HostWeek, OnTimes, Week, WeekPeriod, kind_name};
 use spot_planner::status::{Agenda, Published};
 use spot_policy::text::{PolicyFile, render};
 use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
@@ -384,4 +384,15 @@ expect: []
 
     let timed = story.replace("down: filer", "down: filer, for: 12h");
     assert_eq!(planned(&week_after(&timed), "filer"), ["Tue 09:00 to Tue 12:00"]);
+}
+
+#[test]
+fn the_hours_for_ceph_are_not_blamed_on_guests() {
+    let story = "tests/stories/ha-and-ceph/ceph-wakes-a-host-after-a-disk-has-failed.yaml";
+    let week = week_after(&std::fs::read_to_string(spot_testkit::root().join(story)).expect(story));
+
+    let mut causes = week.hosts.iter().flat_map(|host| &host.causes);
+    let rescue = causes.find(|total| total.code == "ceph_rescue").expect("a host was woken");
+    assert_eq!(rescue.kind, OnKind::Guests, "the JSON keeps its value");
+    assert_eq!(kind_name(rescue.kind), "for guests or storage");
 }

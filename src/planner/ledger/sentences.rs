@@ -99,7 +99,7 @@ impl fmt::Display for Entry {
             Entry::ConfigReloaded { changes } => service::config_reloaded(changes),
 
             Entry::LeaseOrPause { wants: Wants::Off, host, by, until, opens, because, .. } => {
-                commands::pause_begun(host, by, until.or(*opens), because.as_deref())
+                commands::pause_begun(host, by, *until, *opens, because.as_deref())
             }
             Entry::LeaseOrPause { wants: Wants::On, .. } => commands::lease_granted(self),
             Entry::LeaseEnded { host, why, by, guest, .. } => {

@@ -57,11 +57,15 @@ impl HostView {
                 Some(words)
             }
             (ReasonCode::LeaseRest | ReasonCode::BookedOff, StateCode::Off) => {
-                let until = match self.next_switch {
-                    Some(NextSwitch::On { at, .. }) if self.switches_at_end_of(reason) => at,
-                    _ => until,
-                };
-                Some(format!("kept off until {until:.0} ({})", reason.sentence))
+                Some(match self.next_switch {
+                    // The pause ends with the wake, which comes before the host is on.
+                    Some(NextSwitch::On { at, .. })
+                        if self.switches_at_end_of(reason) && until < at =>
+                    {
+                        format!("kept off ({}); on again at {at:.0}", reason.sentence)
+                    }
+                    _ => format!("kept off until {until:.0} ({})", reason.sentence),
+                })
             }
             _ => None,
         }

@@ -271,7 +271,8 @@ pub fn kind_name(kind: OnKind) -> String {
         OnKind::Schedule => "schedule".to_owned(),
         OnKind::Person => "requested or manual".to_owned(),
         OnKind::InUse => "in use".to_owned(),
-        OnKind::Guests => "for guests".to_owned(),
+        // This includes the hours in which Ceph needs a host.
+        OnKind::Guests => "for guests or storage".to_owned(),
         OnKind::Vote => "quorum".to_owned(),
         OnKind::Blocked => "power-off blocked".to_owned(),
         OnKind::LeftAlone => "not switched by spot".to_owned(),

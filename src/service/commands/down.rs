@@ -123,6 +123,12 @@ impl CommandContext<'_> {
             (Some(TimeOff::NotInSight), _) => {
                 return without_time(format!("{host} will turn off {when_possible}").into());
             }
+            // Unless the command's own end holds it back, a host is woken some minutes earlier.
+            (Some(TimeOff::Planned { wake: Some(wake), .. }), _) if until != Some(wake.at) => {
+                let first = if first.is_empty() { "stay off, and " } else { &first };
+                let sentence = text!(REPLIES, "down/again", host, first, time = wake.words);
+                return EndOfDown { sentence, time: Some(wake.at) };
+            }
             (Some(TimeOff::Planned { wake: Some(wake), .. }), _) => (Some(wake.at), wake.words),
             (Some(_) | None, Some(until)) => {
                 let stays_off_longer =

@@ -31,7 +31,10 @@ impl CommandContext<'_> {
         let entry =
             Entry::DrainRequested { host: name.clone(), by: requester.by.to_owned(), command };
         if record.drained().is_some() {
-            let mut accepted = Accepted::saying(format!("{name} is already drained").into());
+            let has_guests = self.seen.guests_on(name).any(|(_, guest)| guest.status.may_run());
+            let state =
+                if has_guests && self.seen.is_member(name) { "being drained" } else { "drained" };
+            let mut accepted = Accepted::saying(format!("{name} is already {state}").into());
             // The drain is journaled again so that the user's next undo takes back this command and
             // not an earlier one. That is not needed if their latest command was a drain already.
             let latest = self.latest_command(name, requester.by);
@@ -220,7 +223,7 @@ impl CommandContext<'_> {
             let entry = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
             return Ok(Accepted::recording(
                 entry,
-                Text::from(format!("{name} is no longer frozen")),
+                Text::from(format!("this ends the freeze of {name}")),
             ));
         }
         self.known_host(name)?;

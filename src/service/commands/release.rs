@@ -146,7 +146,7 @@ impl CommandContext<'_> {
 
     pub(super) fn cancel_test_wake(&self, host: &HostName, by: &str) -> Accepted {
         let ended = Entry::TestWakeEnded { host: host.clone(), why: format!("{by} ended it") };
-        Accepted::recording(ended, format!("the test wake of {host} is cancelled").into())
+        Accepted::recording(ended, format!("spot cancels the test wake of {host}").into())
     }
 
     /// Why `undo` or `release` finds nothing that the user may end.
@@ -201,7 +201,7 @@ impl CommandContext<'_> {
             }
 
             accepted.entries.push(booking.unbooked(holder, format!("{} ended it", requester.by)));
-            let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");
+            let sentence = format!("this cancels the booking by {by} for {host} from {since:.0}");
             if has_own_booking {
                 accepted.sentences.push(sentence.into());
                 let caution = format!("this cancels your booking for {host} from {since:.0}");

@@ -34,6 +34,7 @@ pub(super) fn read(sentence: &str, hosts: &[&HostName]) -> Vec<StatedTime> {
         ("will be on anyway until ", Switch::Off),
         ("stay off until ", Switch::On),
         ("stays off until ", Switch::On),
+        ("be on again at ", Switch::On),
     ];
     if sentence.contains(" will be on for ") {
         phrases.push((" until ", Switch::Off));

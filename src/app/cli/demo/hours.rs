@@ -97,7 +97,7 @@ fn sign(hours: &HostWeek, at: Timestamp) -> char {
 /// What was saved within `length`, compared with hosts that idle instead of sleeping.
 pub fn saved(savings: &Savings, length: Duration) -> String {
     let off = Duration::from_secs(savings.total.asleep_seconds.unwrap_or(0));
-    let off = format!("Hosts were off for {:.1} h", off.as_secs_f64() / 3600.0);
+    let off = format!("The hosts' times off add up to {:.1} h", off.as_secs_f64() / 3600.0);
     let (Some(kwh), Some(money), Some(currency)) =
         (savings.total.kwh, savings.total.money, &savings.currency)
     else {
@@ -105,7 +105,7 @@ pub fn saved(savings: &Savings, length: Duration) -> String {
     };
 
     let saved =
-        format!("{off} and saved {:.2} kWh, or {:.2} {currency}", kwh.number(), money.number());
+        format!("{off}, and saved {:.2} kWh, or {:.2} {currency}", kwh.number(), money.number());
     match a_year(money.number(), currency, length) {
         Some(yearly) => format!("{saved} ({yearly})."),
         None => format!("{saved}."),

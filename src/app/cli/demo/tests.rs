@@ -161,7 +161,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
             // The brief screens word a request by its effect, and omit a reason that has none.
             let main = host.kept_on_by().or(host.relevant_reasons().next()).expect("a reason");
             let brief = match main.code {
-                ReasonCode::FoundOn => "on since before spot started".to_owned(),
+                ReasonCode::FoundOn => "it was on when spot started".to_owned(),
                 _ => host.effect_of(main).unwrap_or_else(|| main.sentence.clone()),
             };
             for text in [row.expect("a row"), &card(&page, name)] {

@@ -13,15 +13,19 @@ pub(super) fn pause_begun(
     host: &HostName,
     by: &str,
     until: Option<Timestamp>,
+    opens: Option<Timestamp>,
     end_as_text: Option<&str>,
 ) -> String {
-    let has_end = until.is_some() || end_as_text.is_some();
-    let until = end_as_text.map_or_else(|| end(until), str::to_owned);
+    let has_window = opens.is_some() || end_as_text.is_some();
+    let time = end_as_text.map_or_else(|| end(until.or(opens)), str::to_owned);
 
     if PausedBy::from(by.to_owned()) == PausedBy::Idleness {
-        format!("{host} is idle; it skips its schedule until {until}")
-    } else if has_end {
-        format!("{by} switches {host} off until {until}")
+        format!("{host} is idle; it skips its schedule until {time}")
+    } else if until.is_some() {
+        format!("{by} switches {host} off until {time}")
+    } else if has_window {
+        // The host does not stay off until then, because it is woken ahead of its window.
+        format!("{by} switches {host} off; its next window opens at {time}")
     } else {
         format!("{by} switches {host} off")
     }
