@@ -1,6 +1,7 @@
 //! Past entries: the history, the search in it, and the timeline, read from the journal on disk
 //! without the service and without its lock.
 
+mod action;
 mod folding;
 mod steps;
 
@@ -14,6 +15,7 @@ use spot_model::request::{Request, RequestResult};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
+pub use self::action::action_rows;
 pub use self::folding::events;
 pub use self::steps::is_failure;
 use crate::journal::{ENTRIES_AT_MOST, HistoryFilter, Journal, JournalError, StoredEntry};

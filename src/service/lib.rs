@@ -58,8 +58,8 @@ pub use bounds::bounds;
 pub use door_addresses::{ArpProxyOrders, ArpProxyReports};
 pub use doors::DoorVisits;
 pub use history::{
-    HistoryRequest, HistorySearch, SearchResults, backup_took, entry_view, events, history,
-    is_failure, search, timeline,
+    HistoryRequest, HistorySearch, SearchResults, action_rows, backup_took, entry_view, events,
+    history, is_failure, search, timeline,
 };
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, JobStep, PolicyUpdate, Submission};
 use jiff::Timestamp;
