@@ -43,6 +43,7 @@ mod problem_titles;
 mod problems;
 mod prose;
 mod real_time;
+mod schedules;
 mod socket;
 mod successor;
 mod under_way;

@@ -7,6 +7,7 @@
 
 use std::fs;
 use std::io::Write;
+use std::os::unix::process::CommandExt;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -547,14 +548,14 @@ fn a_lease_is_begun_for_later_and_ended() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
-fn a_guest_is_started_by_its_name_given_back_and_stopped() {
+fn a_guest_is_started_given_back_and_stopped() {
     play(async |home, browser| {
         browser.log_in(home).await;
         browser.until("document.getElementById('hosts').innerText.includes('nas')").await;
 
-        let field = browser.client.find(Locator::Id("guest")).await.expect("a field");
-        field.send_keys(&format!("games{}", Key::Enter)).await.expect("typed");
-        browser.dialog_says("starts on host2").await;
+        let field = browser.client.find(Locator::Id("guest")).await;
+        assert!(field.is_err(), "every guest is listed, so none has to be typed");
+        browser.open_dialog("a[href='/ask/guest/203']", "starts on host2").await;
         browser.confirm_dialog().await;
         let running = "document.querySelector('[data-guest=\"203\"][data-run=running]')";
         browser.until(&format!("/requested by you[^]*Stop/.test({running}.innerText)")).await;
@@ -597,7 +598,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         };
 
         browser.goto(&home.url("/week")).await;
-        browser.until("document.getElementById('coming').innerText.includes('home.yaml')").await;
+        browser.until("document.getElementById('coming').innerText.includes('edit on the')").await;
         browser.click("#coming a.button").await;
         says("skips the schedule evenings").await;
         browser.click("button.primary").await;
@@ -697,6 +698,12 @@ fn a_hundred_guests_take_little_room_and_hide_no_start_button() {
         let start = "document.querySelector('.chips a.button').getBoundingClientRect()";
         browser.until(&format!("{start}.height >= 44 && {start}.right <= {PHONE}")).await;
         browser.open_dialog(".chips a.button", "Start games?").await;
+
+        // Some guests are folded, so any of them can be typed.
+        browser.goto(&home.url("/")).await;
+        let field = browser.client.find(Locator::Id("guest")).await.expect("a field");
+        field.send_keys(&format!("app200{}", Key::Enter)).await.expect("typed");
+        browser.dialog_says("Start app200?").await;
     });
 }
 
@@ -915,18 +922,20 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 
 /// `spot demo --page`, watched live.
 ///
-/// With `SPOT_PICTURES=FOLDER` it stores the pictures for the manual there.
+/// With `SPOT_PICTURES=FOLDER` it stores the pictures for the README and the manual there.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn a_demo_can_be_watched_live_and_accepts_commands() {
     browsed(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut demo =
-            Running::start(spot().current_dir(folder.path()).env("TMPDIR", folder.path()).args([
+        // The pages name the program as it was called.
+        let mut demo = Running::start(
+            spot().arg0("spot").current_dir(folder.path()).env("TMPDIR", folder.path()).args([
                 "demo",
                 "--page",
                 "127.0.0.1:0",
-            ]));
+            ]),
+        );
         let line = demo.says(" is at http:");
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
 
@@ -959,6 +968,16 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
             .expect("it runs");
         assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
 
+        // A plain `spot edit` would change a real installation.
+        for path in ["week", "host/host2"] {
+            browser.goto(&format!("{url}{path}")).await;
+            let command =
+                browser.script("return document.querySelector('.editing code').innerText");
+            let command = command.await;
+            let own_directory = format!("spot edit {}/", folder.path().display());
+            assert!(command.to_string().contains(&own_directory), "{path}: {command}");
+        }
+
         browser.goto(&format!("{url}login")).await;
         browser.fill_in_login(password).await;
 
@@ -982,7 +1001,6 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
 
 const PAST_WEEK_IS_COMPLETE: &str = "The past week and its savings are now complete";
 
-/// With `SPOT_PICTURES=FOLDER` it stores the picture for the README there.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn the_past_week_of_the_three_tiers_is_drawn() {
@@ -1003,18 +1021,14 @@ fn the_past_week_of_the_three_tiers_is_drawn() {
         browser.goto(&format!("{url}week")).await;
         browser.until("/\\b168\\sh/.test(document.getElementById('past').innerText)").await;
 
-        if let Some(place) = std::env::var_os("SPOT_PICTURES") {
-            browser.goto(&format!("{url}login")).await;
-            browser.fill_in_login(line.split('`').nth(1).expect("the password is printed")).await;
-            book_some_days(browser, url).await;
-
-            browser.emulate(1280, "light").await;
-            let clip = "const week = document.querySelector('h1').closest('section');
-                const height = scrollY + week.getBoundingClientRect().bottom + 12;
-                return { x: 0, y: 0, width: 1280, height, scale: 1 }";
-            let place = Path::new(&place).join("three-tiers.png");
-            browser.cropped_picture(browser.script(clip).await, &place).await;
-        }
+        // Two hosts wake for a backup every night, which must not bury the other windows.
+        browser.emulate(PHONE, "light").await;
+        let rows = "const rows = [...document.querySelectorAll('#coming .rows li')]
+                .filter((row) => row.innerText.includes('backups') || !row.checkVisibility());
+            return [rows.length > 7, rows.some((row) => row.checkVisibility())]";
+        assert_eq!(browser.script(rows).await, json!([true, false]));
+        let legends = "return document.querySelectorAll('.legend').length";
+        assert_eq!(browser.script(legends).await, json!(2), "one for each chart");
     });
 }
 
@@ -1033,15 +1047,19 @@ async fn book_some_days(browser: &Browser, url: &str) {
 
 /// Takes pictures on a desktop by day and on a phone by night.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
-    book_some_days(browser, url).await;
-
     browser.emulate(1280, "light").await;
+    browser.goto(url).await;
+    browser.until("document.getElementById('live').dataset.state === 'on'").await;
+    let clip = "const height = document.getElementById('summary').getBoundingClientRect().bottom;
+        return { x: 0, y: 0, width: innerWidth, height: Math.round(height) + 14, scale: 1 }";
+    browser.cropped_picture(browser.script(clip).await, &place.join("page.png")).await;
+
+    book_some_days(browser, url).await;
     browser.picture(&place.join("week.png")).await;
-    for (width, scheme, name) in [(1280, "light", "page.png"), (PHONE, "dark", "phone.png")] {
-        browser.emulate(width, scheme).await;
-        browser.goto(url).await;
-        browser.picture(&place.join(name)).await;
-    }
+
+    browser.emulate(PHONE, "dark").await;
+    browser.goto(url).await;
+    browser.picture(&place.join("phone.png")).await;
 }
 
 /// Only live updates and dialogs need scripts; all else is plain pages and forms.

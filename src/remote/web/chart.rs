@@ -1,8 +1,10 @@
 //! The hours of several hosts as bars on one time axis of whole days.
 
+mod legend;
+
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
-use spot_messages::with_capital;
+use spot_messages::{phrase, with_capital};
 use spot_model::HostName;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::BookingView;
@@ -12,6 +14,14 @@ use super::page::{PageContext, percent};
 
 /// The hours of each day that have a mark.
 const MARKED_HOURS: [i8; 3] = [6, 12, 18];
+/// The width of one pixel on a phone, in percent of a chart. A thinner colour cannot be recognised.
+const THINNEST: f64 = 0.25;
+
+/// What a chart shows of one host.
+pub(super) struct Row<'a> {
+    pub periods: Vec<&'a WeekPeriod>,
+    pub booked_off: Vec<&'a BookingView>,
+}
 
 pub(super) struct Chart<'a> {
     pub ctx: &'a PageContext<'a>,
@@ -39,7 +49,7 @@ impl Chart<'_> {
     }
 
     /// The row of one host. `label` describes it for screen readers.
-    pub fn bars(&self, label: &str, periods: &[&WeekPeriod], off: &[&BookingView]) -> Markup {
+    pub fn bars(&self, label: &str, row: &Row<'_>) -> Markup {
         let now = percent(self.position(self.ctx.status().at));
         html! {
             svg.bars role="img" aria-label=(label) width="100%" height="28" {
@@ -50,7 +60,7 @@ impl Chart<'_> {
                         line x1="0" x2=(end) y1="50%" y2="50%" {}
                     }
                 }
-                (self.periods(periods, off))
+                (self.periods(&row.periods, &row.booked_off))
                 @for mark in self.hour_marks() {
                     @let x = percent(self.position(mark.timestamp()));
                     line.hour x1=(x) x2=(x) y1=(if mark.hour() == 12 { "60%" } else { "80%" }) y2="100%" {}
@@ -71,12 +81,36 @@ impl Chart<'_> {
                 @let why = format!("{} booked it off", booking.by);
                 g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
             }
-            @for period in periods {
-                g.open[period.open] data-on=(code(period.kind)) {
-                    (self.bar(period.from, period.until, &self.describe(period)))
+            @for (period, kind) in self.coloured(periods) {
+                g.open[period.open] data-on=(code(kind)) {
+                    (self.bar(period.from, period.until, &self.describe(period, periods)))
                 }
             }
         }
+    }
+
+    /// The periods within the chart, each with the kind in whose colour it is drawn. A kind that
+    /// lasts for only a few minutes takes the colour of its neighbour, or of the longest part of a
+    /// short time on. So every colour in the legend can be found in the bars.
+    fn coloured<'p>(&self, periods: &[&'p WeekPeriod]) -> Vec<(&'p WeekPeriod, OnKind)> {
+        let shown: Vec<_> = periods.iter().copied().filter(|period| self.shows(period)).collect();
+        let width = |run: &[&WeekPeriod]| self.width(run[0].from, run[run.len() - 1].until);
+
+        let mut coloured = Vec::new();
+        for time_on in shown.chunk_by(|period, next| period.until == next.from) {
+            let runs: Vec<_> = time_on.chunk_by(|period, next| period.kind == next.kind).collect();
+            let first_wide = runs.iter().find(|run| width(run) >= THINNEST);
+            let widest = runs.iter().max_by(|run, other| width(run).total_cmp(&width(other)));
+
+            let mut kind = first_wide.or(widest).map_or(time_on[0].kind, |run| run[0].kind);
+            for run in &runs {
+                if width(run) >= THINNEST {
+                    kind = run[0].kind;
+                }
+                coloured.extend(run.iter().map(|period| (*period, kind)));
+            }
+        }
+        coloured
     }
 
     fn hour_marks(&self) -> impl Iterator<Item = Zoned> {
@@ -84,8 +118,8 @@ impl Chart<'_> {
         self.days.iter().flat_map(move |(day, _)| marks_of(day.clone())).flatten()
     }
 
-    pub fn begins_unknown(&self) -> bool {
-        self.position(self.known_since) > 0.0
+    fn begins_unknown(&self) -> bool {
+        self.position(self.known_since) >= THINNEST
     }
 
     fn bar(&self, from: Timestamp, until: Timestamp, title: &str) -> Markup {
@@ -100,15 +134,40 @@ impl Chart<'_> {
 
     /// Whether a part of the period lies within the days of the chart.
     pub fn shows(&self, period: &WeekPeriod) -> bool {
-        self.position(period.from) < self.position(period.until)
+        self.width(period.from, period.until) > 0.0
     }
 
-    /// The times of a period and its reason, as a sentence.
-    pub fn describe(&self, period: &WeekPeriod) -> String {
+    /// Whether the time between these instants is wide enough to be seen.
+    pub fn is_visible(&self, from: Timestamp, until: Timestamp) -> bool {
+        self.width(from, until) >= THINNEST
+    }
+
+    fn width(&self, from: Timestamp, until: Timestamp) -> f64 {
+        self.position(until) - self.position(from)
+    }
+
+    /// The times of a period and its reason, as a sentence. It is one of `all` periods of its host.
+    pub fn describe(&self, period: &WeekPeriod, all: &[&WeekPeriod]) -> String {
         if !period.open {
             return self.title(&period.sentence, period.from, period.until);
         }
-        self.ctx.localise(&format!("May be on from {:.0}: {}.", period.from, period.sentence))
+
+        let WeekPeriod { from, sentence, .. } = period;
+        let continues =
+            |earlier: &&WeekPeriod| earlier.until == *from && earlier.sentence == *sentence;
+        self.ctx.localise(&if self.is_for_backups(period) && all.iter().any(continues) {
+            format!("After {from:.0} it stays on until the backup has ended.")
+        } else {
+            format!("May be on from {from:.0}: {sentence}.")
+        })
+    }
+
+    /// Whether the period is that of a schedule that has no windows but those for backups.
+    fn is_for_backups(&self, period: &WeekPeriod) -> bool {
+        let rules = self.ctx.published.policy.iter().flat_map(|policy| policy.rules());
+        rules
+            .filter(|rule| rule.for_backups.is_some() && rule.run.is_empty())
+            .any(|rule| period.sentence == phrase!(REASONS, "window", policy = rule.name))
     }
 
     fn title(&self, why: &str, from: Timestamp, until: Timestamp) -> String {

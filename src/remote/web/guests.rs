@@ -45,10 +45,16 @@ pub(super) fn section(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
+/// A field for the guests that no card shows: those that are folded, or on a host without a card.
 /// It must stand outside the live parts, which would lose what is being typed.
 pub(super) fn start_by_name(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
+    let listed: usize =
+        status.hosts.iter().map(|host| unfolded(on_host(ctx, host).count(), SHOWN_ON_CARD)).sum();
+    let has_unlisted = listed < status.guests.len() + ctx.published.stopped.len();
+
     html! {
-        @if ctx.offers_actions() {
+        @if ctx.offers_actions() && has_unlisted {
             form.search.other method="get" action="/ask/guest" {
                 label.small for="guest" { "Start a guest by its name or number" }
                 input id="guest" name="name" type="text" maxlength="63" required
@@ -69,8 +75,7 @@ fn shortened(
 ) -> Markup {
     let mut shown: Vec<_> = on_host(ctx, host).collect();
     shown.sort_by_cached_key(|guest| (interest(ctx, guest), guest.vmid));
-    // Folding a single guest would save no room.
-    let mut folded = if shown.len() > limit + 1 { shown.split_off(limit) } else { Vec::new() };
+    let mut folded = shown.split_off(unfolded(shown.len(), limit));
     shown.sort_by_key(|guest| guest.vmid);
     folded.sort_by_key(|guest| guest.vmid);
 
@@ -83,6 +88,11 @@ fn shortened(
             }
         }
     }
+}
+
+/// How many of `all` guests are shown. Folding a single one would save no room.
+fn unfolded(all: usize, limit: usize) -> usize {
+    if all > limit + 1 { limit } else { all }
 }
 
 fn interest(ctx: &PageContext<'_>, guest: &GuestView) -> Interest {

@@ -1,16 +1,19 @@
 //! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
 
+mod icons;
+
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
-use spot_messages::web_user;
+use spot_messages::{purpose, web_user, with_capital};
 use spot_model::HostName;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{EntryView, ServiceTrouble, escaped};
-use spot_service::{HistorySearch, SearchResults, events, is_failure};
+use spot_service::{HistorySearch, SearchResults, action_rows, events, is_failure};
 
+use self::icons::Icon;
 use super::page::{PageContext, encoded, host_path};
 use super::prose::user_name;
 use super::{Web, login, under_way};
@@ -54,6 +57,8 @@ pub(super) enum Detail {
     /// The steps between the events are left out, unless they have failed.
     EventsOnly,
     EveryStep,
+    /// Every step of one action, without links to its page.
+    OneAction,
 }
 
 pub(super) async fn page(
@@ -82,7 +87,7 @@ pub(super) async fn page(
         before,
         limit: match wanted.detail() {
             Detail::EventsOnly => ENTRIES_PER_PAGE_OF_EVENTS,
-            Detail::EveryStep => ENTRIES_PER_PAGE,
+            Detail::EveryStep | Detail::OneAction => ENTRIES_PER_PAGE,
         },
     };
     let found = newest_first(&web, search).await;
@@ -196,29 +201,38 @@ pub(super) async fn operation(
     };
     let mut found = newest_first(&web, search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
+    let mut begun = None;
     if let Ok(found) = &mut found {
         // The entries of an operation are shown oldest first.
         found.entries.reverse();
+        begun = found.entries.iter().find_map(EntryView::begun_move).cloned();
+        found.entries = action_rows(&found.entries);
     }
 
     let open = ctx.status().operations.iter().find(|operation| operation.id == id);
+    let host = open.map(|operation| &operation.host).or(begun.as_ref().map(|begun| begun.host()));
+    let title = match (open, &begun) {
+        (Some(operation), _) => ctx.purpose(&operation.purpose),
+        (None, Some(begun)) => with_capital(&ctx.localise(&purpose(&begun.to_string()))),
+        (None, None) => format!("Action #{id}"),
+    };
+
     let body = html! {
-        nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / Action #" (id) }
-        h1 {
-            @match open {
-                Some(operation) => (ctx.purpose(&operation.purpose)),
-                None => { "Action #" (id) }
-            }
+        nav.crumbs aria-label="Breadcrumb" {
+            a href="/" { "Overview" }
+            @if let Some(host) = host { " / " a href=(host_path(host)) { (escaped(host.as_str())) } }
+            " / Action #" (id)
         }
-        section.card id="standing" data-live {
-            @match open {
-                Some(operation) => ul.plain { (under_way::row(&ctx, operation, &past)) },
-                None => p { "This action has ended." }
+        h1 { (title) }
+        // Once the action has ended, its last row says how.
+        div.notes id="standing" data-live {
+            @if let Some(operation) = open {
+                section.card { ul.plain { (under_way::row(&ctx, operation, &past)) } }
             }
         }
         section.card id="entries" data-live[before.is_none()]
             aria-label="What happened, from the beginning" {
-            (list(&ctx, &found, Detail::EveryStep))
+            (list(&ctx, &found, Detail::OneAction))
             (search_reach(&ctx, &found))
         }
         nav.pages aria-label="Pages of what happened" {
@@ -250,7 +264,7 @@ pub(super) fn list(
     let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
     let shown = match detail {
         Detail::EventsOnly => events(&found.entries).into_iter().rev().collect(),
-        Detail::EveryStep => found.entries.clone(),
+        Detail::EveryStep | Detail::OneAction => found.entries.clone(),
     };
     let rows = without_repeats(&shown);
 
@@ -259,31 +273,29 @@ pub(super) fn list(
         ol.entries {
             @for day in rows.chunk_by(|(entry, _), (next, _)| date(entry) == date(next)) {
                 li.day { (date(day[0].0)) }
-                @for (entry, times) in day { (row(ctx, entry, *times)) }
+                @for (entry, times) in day { (row(ctx, entry, *times, detail)) }
             }
         }
     }
 }
 
-fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize) -> Markup {
+/// The time, the icon and the sentence. Steps follow each other within seconds, so they show those.
+fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize, detail: Detail) -> Markup {
+    let clock = match detail {
+        Detail::EventsOnly => "%H:%M",
+        Detail::EveryStep | Detail::OneAction => "%H:%M:%S",
+    };
     html! {
         li.failed[entry.source.as_deref().is_some_and(is_failure)] data-kind=(entry.kind) {
-            time datetime=(entry.at.to_string()) {
-                (ctx.local.at(entry.at).strftime("%H:%M:%S").to_string())
+            time datetime=(entry.at.to_string()) title=(ctx.local.stamp(entry.at)) {
+                (ctx.local.at(entry.at).strftime(clock).to_string())
             }
-            span.who {
-                @match &entry.host {
-                    Some(host) if host.as_str() == entry.who.as_str() => {
-                        a href=(host_path(host)) { (escaped(entry.who.as_str())) }
-                    },
-                    Some(_) | None => (ctx.localise(entry.who.as_str()))
-                }
-            }
+            @if let Some(icon) = Icon::of(entry) { (icon.draw()) }
             span.what {
                 // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.sentence_naming(&web_user::reworded(&entry.sentence), &names_in(entry)))
+                (ctx.sentence_naming(&web_user::reworded(&entry.describe()), &names_in(entry)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
-                @if let Some(id) = entry.operation {
+                @if detail != Detail::OneAction && let Some(id) = entry.operation {
                     " " a.number href={ "/undertaking/" (id) }
                         aria-label={ "action " (id) } { "#" (id) }
                 }

@@ -18,7 +18,8 @@ use super::buttons::HostAction;
 use super::card::{self, framed, is_hint};
 use super::page::{PageContext, encoded, refusal};
 use super::{
-    Web, another_hour, bookings, guests, history, host_controls, login, problems, under_way, week,
+    Web, another_hour, bookings, guests, history, host_controls, login, problems, schedules,
+    under_way, week,
 };
 
 /// How many journal entries the page shows.
@@ -72,7 +73,7 @@ pub(super) async fn page(
         }
         (bookings::list(&ctx, Some(&host.name)))
         (guests::section(&ctx, host))
-        (cluster_blocks_and_facts(&ctx, &why))
+        (cluster_blocks_hours_and_facts(&ctx, &why))
         (ctx.visitor())
         (week::of_host(&ctx, &past, host))
         section.card id="events" data-live aria-labelledby="events-title" {
@@ -84,7 +85,7 @@ pub(super) async fn page(
     ctx.draw(&name, "/host", &body)
 }
 
-fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
+fn cluster_blocks_hours_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
     let blocks: Vec<_> = why.holds.iter().filter(|block| !block.code.is_limit()).collect();
     html! {
         div.pair id="why" data-live {
@@ -96,6 +97,7 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
                     ul.plain { @for block in blocks { (ctx.blocked(block)) } }
                 }
             }
+            (schedules::card(ctx, &why.host))
             section.card id="facts" aria-labelledby="facts-title" {
                 h2 id="facts-title" { "Details" }
                 (facts(ctx, &why.host, why.next_window.as_ref().map(WindowView::listed).unwrap_or_default().first()))

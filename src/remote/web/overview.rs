@@ -187,11 +187,11 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     html! {
         div.tile {
             @if let Some(off) = off {
-                span.figure.word { @if total.is_empty() { (about(off)) " off" } @else { (total) " saved" } }
+                span.figure.word { @if total.is_empty() { "Time off" } @else { (total) " saved" } }
                 span.label {
-                    @if total.is_empty() { "Total of all hosts " } @else { (about(off)) " off in total " }
+                    (time_off(ctx.status(), off))
                     @if let Some(since) = savings.since {
-                        "since " (ctx.local.at(since).strftime("%-d %b").to_string())
+                        " since " (ctx.local.at(since).strftime("%-d %b").to_string())
                     }
                 }
                 @if !week.is_empty() && week != total { span.label { "Last 7 days: " (week) } }
@@ -200,6 +200,24 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
                 span.label { "Savings are shown once hosts have been off for an hour." }
             }
             a.label href="/week" { "See why hosts were on" }
+        }
+    }
+}
+
+/// How long the hosts were off. Their `sum` is not shown, because it may be longer than the time
+/// in which it was counted.
+fn time_off(status: &Status, sum: Duration) -> String {
+    let sleepers: Vec<_> = status
+        .hosts
+        .iter()
+        .filter(|host| host.savings.total.asleep_seconds.is_some_and(|seconds| seconds > 0))
+        .collect();
+
+    match sleepers[..] {
+        [only] => format!("{} was off for {}", escaped(only.name.as_str()), about(sum)),
+        _ => {
+            let average = sum.div_f64(sleepers.len().max(1) as f64);
+            format!("{} hosts were off for {} on average", sleepers.len(), about(average))
         }
     }
 }

@@ -95,6 +95,16 @@ fn fixture(name: &str, password: bool, private: bool) -> Fixture {
 }
 
 fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> Fixture {
+    fixture_of(name, password, private, search, PolicyEditing::default())
+}
+
+fn fixture_of(
+    name: &str,
+    password: bool,
+    private: bool,
+    search: SearchFn,
+    editing: PolicyEditing,
+) -> Fixture {
     let (publications, watched) = watch::channel(published(name));
     let (mailbox, submissions) = mpsc::channel(4);
     let feed = ServiceFeed {
@@ -117,7 +127,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
     let listener = tokio::net::TcpListener::from_std(listener).unwrap();
-    tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
+    tokio::task::spawn_local(Web::new(feed, settings).with_policy_editing(editing).serve(listener));
     Fixture { address, publications, submissions }
 }
 
@@ -933,6 +943,29 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         let button = "href=\"/ask/release/host3\">return host3 to its schedule</a>";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");
         assert!(page.contains("(do not run <code>spot down host3</code> today)"), "{page}");
+    });
+}
+
+#[test]
+fn the_repository_of_the_policy_is_shown_only_after_a_login() {
+    inside(async {
+        let editing = PolicyEditing::Git {
+            repository: "git@git.example.org:ada/home.git".into(),
+            branch: "in-force".into(),
+            path: "lab/power".into(),
+        };
+        let search = Arc::new(|_: &HistorySearch| Ok(SearchResults::default()));
+        let fixture = fixture_of("host3", true, false, search, editing);
+        let (cookie, _) = fixture.logged_in().await;
+
+        for path in ["/host/host3", "/week"] {
+            let public = fixture.get(path, "").await.body;
+            let private = fixture.get(path, &cookie).await.body;
+            assert!(public.contains("in a clone"), "{public}");
+            for detail in ["git.example.org", "in-force", "spot edit lab/power"] {
+                assert!(private.contains(detail) && !public.contains(detail), "{path}: {detail}");
+            }
+        }
     });
 }
 

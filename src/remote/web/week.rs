@@ -2,26 +2,22 @@
 //! days, with the hours of each cause and the change that would save most. The page of a host has
 //! the same two charts.
 
-use std::collections::BTreeSet;
-
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
-use spot_messages::{phrase, with_capital};
+use spot_messages::phrase;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, days, kind_name};
+use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, days};
 use spot_planner::status::{ClusterHistory, HostView, escaped};
 
-use super::chart::{Chart, booked_off, code, in_words};
-use super::page::{PageContext, encoded, host_path};
+use super::chart::{Chart, Row, booked_off, code, in_words};
+use super::page::{PageContext, host_path};
 use super::{Web, bookings, energy, login, windows};
 
 /// Less energy than this would be shown as 0.0 kWh.
 const SHOWN_WATT_HOURS: u64 = 50;
-const GAPS_NOTE: &str =
-    "Dotted hours are unknown. Where there is no bar, the host was off or spot was not running.";
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
@@ -44,11 +40,13 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
                     div.lane data-state=(host.shown_state()) {
                         p.name { (link(hours)) " " span.state { (host.shown_state().word()) } }
-                        (coming_hours(&coming_chart, hours, &bookings::buttons(&ctx, host)))
+                        (coming_bar(&coming_chart, hours))
+                        (bookings::buttons(&ctx, host))
                     }
                 }
             }
-            (legend(&coming_chart, &week))
+            (coming_legend(&coming_chart, &week))
+            (coming_times(&coming_chart, &week))
         }
         (bookings::list(&ctx, None))
         (windows::coming(&ctx, past.backup))
@@ -61,12 +59,12 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
             }
             div.chart {
                 (past_chart.axis())
-                @for hours in &week.hosts { div.lane { p.name { (link(hours)) } (past_hours(&past_chart, hours)) } }
+                @for hours in &week.hosts {
+                    div.lane { p.name { (link(hours)) } (past_bar(&past_chart, hours)) (time_on(hours)) }
+                }
             }
-            p.small {
-                (GAPS_NOTE) " "
-                "Energy is estimated from what each host usually draws while it is on."
-            }
+            (past_legend(&past_chart, &week))
+            (past_causes(&ctx, &week))
         }
         (energy::energy(&ctx))
     };
@@ -79,14 +77,16 @@ pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostV
     let days = days(&week, &ctx.local.zone);
     let (past_chart, coming_chart) = charts(ctx, &week, &days);
     html! {
-        section.card id="timeline" data-live aria-label="Hours" {
+        section.card id="timeline" data-live aria-label="The coming and the past week" {
             @for hours in &week.hosts {
                 h2 { "The coming week" }
-                div.chart.single { (coming_chart.axis()) (coming_hours(&coming_chart, hours, &Markup::default())) }
-                (legend(&coming_chart, &week))
+                div.chart.single { (coming_chart.axis()) (coming_bar(&coming_chart, hours)) }
+                (coming_legend(&coming_chart, &week))
+                (coming_times(&coming_chart, &week))
                 h2 { "The past week" }
-                div.chart.single { (past_chart.axis()) (past_hours(&past_chart, hours)) }
-                p.small { (GAPS_NOTE) }
+                div.chart.single { (past_chart.axis()) (past_bar(&past_chart, hours)) }
+                (past_legend(&past_chart, &week))
+                (past_causes(ctx, &week))
             }
         }
     }
@@ -139,88 +139,102 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
     }
 }
 
-/// The bar of a host from this morning on, with `beside` next to it and its periods in words below.
-fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup {
-    let ctx = chart.ctx;
-    let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.planned));
-    let drawn: Vec<_> =
+/// A host from this morning on.
+fn coming_row<'a>(chart: &Chart<'a>, hours: &'a HostWeek) -> Row<'a> {
+    let periods =
         hours.past.iter().chain(&hours.planned).filter(|period| chart.shows(period)).collect();
-    let kinds: BTreeSet<_> = drawn.iter().map(|period| period.kind).collect();
+    Row { periods, booked_off: booked_off(chart.ctx, &hours.host) }
+}
 
+fn past_row(hours: &HostWeek) -> Row<'_> {
+    Row { periods: hours.past.iter().collect(), booked_off: Vec::new() }
+}
+
+fn coming_bar<'a>(chart: &Chart<'a>, hours: &'a HostWeek) -> Markup {
+    let words = in_words(chart.ctx, &hours.planned);
+    chart.bars(&format!("{}: {words}", escaped(hours.host.as_str())), &coming_row(chart, hours))
+}
+
+fn past_bar(chart: &Chart<'_>, hours: &HostWeek) -> Markup {
+    let words = in_words(chart.ctx, &hours.past);
+    chart.bars(&format!("{}: {words}", escaped(hours.host.as_str())), &past_row(hours))
+}
+
+fn coming_legend<'a>(chart: &Chart<'a>, week: &'a Week) -> Markup {
+    let rows: Vec<_> = week.hosts.iter().map(|hours| coming_row(chart, hours)).collect();
+    chart.legend(&rows, meaning_of_gaps(chart, week))
+}
+
+fn past_legend(chart: &Chart<'_>, week: &Week) -> Markup {
+    let rows: Vec<_> = week.hosts.iter().map(past_row).collect();
+    chart.legend(&rows, meaning_of_gaps(chart, week))
+}
+
+/// No bar is drawn for the time in which the service did not run.
+fn meaning_of_gaps(chart: &Chart<'_>, week: &Week) -> &'static str {
+    let was_stopped = week
+        .unobserved
+        .iter()
+        .any(|time| chart.is_visible(time.from.max(chart.known_since), time.until));
+    if was_stopped { "Off, or spot was not running" } else { "Off" }
+}
+
+/// The periods of the coming chart in words, folded.
+fn coming_times<'a>(chart: &Chart<'a>, week: &'a Week) -> Markup {
+    let lists = week.hosts.iter().map(|hours| {
+        let periods = coming_row(chart, hours).periods;
+        let lines = periods
+            .iter()
+            .map(|period| html! { (key(period.kind)) " " (chart.describe(period, &periods)) })
+            .collect();
+        (hours, lines)
+    });
+    folded_by_host("coming-times", "Times and reasons", lists.collect(), &Markup::default())
+}
+
+/// The hours and the energy of each cause in the past week, folded.
+fn past_causes(ctx: &PageContext<'_>, week: &Week) -> Markup {
+    let line = |total: &CauseTotal| {
+        html! { (key(total.kind)) " " (amount(total)) ": " (ctx.words(&total.sentence)) "." }
+    };
+    let lists = week.hosts.iter().map(|hours| (hours, hours.causes.iter().map(line).collect()));
+    let note = html! {
+        p.small { "Energy is estimated from what each host usually draws while it is on." }
+    };
+    folded_by_host("past-causes", "Hours by reason", lists.collect(), &note)
+}
+
+/// A list for each host that has any lines. The page of a host needs no heading for it.
+fn folded_by_host(
+    id: &str,
+    title: &str,
+    mut lists: Vec<(&HostWeek, Vec<Markup>)>,
+    below: &Markup,
+) -> Markup {
+    let has_headings = lists.len() > 1;
+    lists.retain(|(_, lines)| !lines.is_empty());
     html! {
-        (chart.bars(&label, &drawn, &booked_off(ctx, &hours.host)))
-        (beside)
-        @if !drawn.is_empty() {
-            details.causes id={ "hours-of-" (encoded(hours.host.as_str())) } {
-                summary { @for kind in kinds { span.total { (key(kind)) " " (kind_label(kind)) } " " } }
-                ul.plain {
-                    @for period in drawn { li { (key(period.kind)) " " (chart.describe(period)) } }
-                }
+        @if !lists.is_empty() {
+            details.more id=(id) {
+                summary { (title) }
+                div.causes { @for (hours, lines) in &lists { div {
+                    @if has_headings { p { strong { (escaped(hours.host.as_str())) } } }
+                    ul.plain { @for line in lines { li { (line) } } }
+                } } }
+                (below)
             }
         }
     }
 }
 
-/// What the colours below each bar leave unexplained.
-fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
-    let ctx = chart.ctx;
-    let has_open = week.hosts.iter().flat_map(|hours| &hours.planned).any(|period| period.open);
-    let has_booked = week.hosts.iter().any(|hours| !booked_off(ctx, &hours.host).is_empty());
-    html! {
-        ul.legend {
-            li { span.key.off {} "Off" }
-            @if chart.begins_unknown() { li { span.key.unknown {} "Unknown" } }
-            @if has_booked { li { span.key.booked {} "Booked off" } }
-            @if has_open { li { span.key.open data-on="schedule" {} "May be on" } }
-            li { span.key.now {} "Now" }
-        }
-    }
-}
-
-fn past_hours(chart: &Chart<'_>, hours: &HostWeek) -> Markup {
-    let ctx = chart.ctx;
-    let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.past));
-    let periods: Vec<_> = hours.past.iter().collect();
-
-    html! {
-        (chart.bars(&label, &periods, &[]))
-        @if !hours.causes.is_empty() {
-            details.causes id={ "causes-of-" (encoded(hours.host.as_str())) } {
-                summary {
-                    @for total in by_kind(&hours.causes) {
-                        span.total { (key(total.kind)) " " (kind_label(total.kind)) " " (amount(&total)) } " "
-                    }
-                }
-                ul.plain {
-                    @for total in &hours.causes {
-                        li { (key(total.kind)) " " (amount(total)) ": " (ctx.words(&total.sentence)) "." }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn kind_label(kind: OnKind) -> String {
-    with_capital(&kind_name(kind))
-}
-
-/// The sums of each kind, the longest first.
-fn by_kind(causes: &[CauseTotal]) -> Vec<CauseTotal> {
-    let mut sums: Vec<CauseTotal> = Vec::new();
-    for cause in causes {
-        match sums.iter_mut().find(|sum| sum.kind == cause.kind) {
-            Some(sum) => {
-                sum.seconds += cause.seconds;
-                sum.watt_hours =
-                    sum.watt_hours.into_iter().chain(cause.watt_hours).reduce(u64::saturating_add);
-            }
-            None => sums.push(cause.clone()),
-        }
-    }
-
-    sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
-    sums
+/// How long a host was on in the past week, beside its bar.
+fn time_on(hours: &HostWeek) -> Markup {
+    let sum = hours.causes.iter().cloned().reduce(|sum, cause| CauseTotal {
+        seconds: sum.seconds + cause.seconds,
+        watt_hours: sum.watt_hours.into_iter().chain(cause.watt_hours).reduce(u64::saturating_add),
+        ..sum
+    });
+    html! { @if let Some(sum) = sum { p.time-on { "on for " (amount(&sum)) } } }
 }
 
 fn amount(total: &CauseTotal) -> Markup {

@@ -1,10 +1,12 @@
 //! The coming windows by day with their Skip buttons, and the doors that can wake a host in
 //! between.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::civil::Date;
 use maud::{Markup, html};
+use spot_messages::list;
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{Agenda, WindowView, escaped};
@@ -18,8 +20,10 @@ const VISIBLE: usize = 14;
 /// The most windows, including the folded ones.
 const LISTED: usize = 200;
 
-/// The card "Next windows": the windows that have not ended and are no bookings, by day, and then
-/// the doors. `backup` is how long past backups took; a window for a backup has no end of its own,
+/// The card "Next windows": the windows that have not ended and are no bookings, by day, then the
+/// wakes for backups in one row, and then the doors.
+///
+/// `backup` is how long past backups took; a window for a backup has no end of its own,
 /// so its Skip button needs that estimate.
 pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup {
     let status = ctx.status();
@@ -39,6 +43,15 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
         .collect();
     coming.sort_by_key(|window| window.opens);
 
+    let is_empty = coming.is_empty();
+    let (mut for_backups, mut coming): (Vec<_>, Vec<_>) =
+        coming.into_iter().partition(|window| is_for_backups(ctx, window));
+    // Folding a single wake would save no room.
+    if for_backups.len() == 1 {
+        coming.append(&mut for_backups);
+        coming.sort_by_key(|window| window.opens);
+    }
+
     let last_visible_day = coming.get(VISIBLE - 1).map_or(Date::MAX, |window| day_of(ctx, window));
     let (first, later) =
         coming.split_at(coming.partition_point(|window| day_of(ctx, window) <= last_visible_day));
@@ -46,7 +59,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
             h2 id="coming-title" { "Next windows" }
-            @if coming.is_empty() { p.empty { "Nothing is scheduled in the next 7 days." } } @else {
+            @if is_empty { p.empty { "Nothing is scheduled in the next 7 days." } } @else {
                 (by_day(ctx, first, backup))
                 @if !later.is_empty() {
                     details.more id="later-windows" {
@@ -54,6 +67,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
                         (by_day(ctx, later, backup))
                     }
                 }
+                (backup_wakes(ctx, &for_backups, backup))
             }
             (policy_editing::how_to_change(ctx, "the regular hours"))
             @for door in ctx.status().doors.iter().filter(|door| door.host.is_some()) {
@@ -85,6 +99,40 @@ fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
         .collect()
 }
 
+/// Whether the window is only for a backup, which gives it no end.
+fn is_for_backups(ctx: &PageContext<'_>, window: &WindowView) -> bool {
+    let mut rules = ctx.published.policy.iter().flat_map(|policy| policy.rules());
+    window.closes.is_none()
+        && rules.any(|rule| rule.name == window.policy && rule.for_backups.is_some())
+}
+
+/// The wakes for backups are alike from day to day, so they share one row that can be opened.
+fn backup_wakes(
+    ctx: &PageContext<'_>,
+    windows: &[&WindowView],
+    backup: Option<Duration>,
+) -> Markup {
+    let hosts: BTreeSet<_> = windows.iter().map(|window| escaped(window.host.as_str())).collect();
+    let skipped = windows.iter().filter(|window| window.paused).count();
+    let next = windows.iter().find(|window| !window.paused && window.opens > ctx.status().at);
+
+    html! {
+        @if !windows.is_empty() {
+            details.more id="backup-windows" {
+                summary {
+                    "Wakes for backups (" (windows.len())
+                    @if skipped > 0 { ", " (skipped) " skipped" } ") "
+                    span.small {
+                        (list(&hosts))
+                        @if let Some(next) = next { ", next at " (ctx.when(next.opens)) }
+                    }
+                }
+                (by_day(ctx, windows, backup))
+            }
+        }
+    }
+}
+
 /// A window that is open belongs to today.
 fn day_of(ctx: &PageContext<'_>, window: &WindowView) -> Date {
     ctx.local.at(window.opens.max(ctx.status().at)).date()
@@ -93,14 +141,16 @@ fn day_of(ctx: &PageContext<'_>, window: &WindowView) -> Date {
 fn by_day(ctx: &PageContext<'_>, windows: &[&WindowView], backup: Option<Duration>) -> Markup {
     let today = ctx.local.at(ctx.status().at).date();
     html! {
-        @for windows in windows.chunk_by(|window, next| day_of(ctx, window) == day_of(ctx, next)) {
-            @let day = day_of(ctx, windows[0]);
-            div.day-group {
-                h3 {
-                    @if day == today { "Today" } @else { (day.strftime("%A").to_string()) }
-                    " " span.small { (day.strftime("%-d %b").to_string()) }
+        div.days {
+            @for windows in windows.chunk_by(|window, next| day_of(ctx, window) == day_of(ctx, next)) {
+                @let day = day_of(ctx, windows[0]);
+                div.day-group {
+                    h3 {
+                        @if day == today { "Today" } @else { (day.strftime("%a").to_string()) }
+                        " " span.small { (day.strftime("%-d %b").to_string()) }
+                    }
+                    ul.rows { @for window in windows { (row(ctx, window, backup)) } }
                 }
-                ul.rows { @for window in windows { (row(ctx, window, backup)) } }
             }
         }
     }

@@ -166,6 +166,11 @@ impl Scene {
         }
     }
 
+    /// The file of the service's journal.
+    pub fn journal(&self) -> std::path::PathBuf {
+        self.directory.path().join("journal.db")
+    }
+
     /// What the service has published after its last turn.
     pub fn published(&self) -> Arc<Published> {
         self.last.published.clone()
@@ -245,7 +250,7 @@ impl Scene {
 
     /// The server of the real service, with the state of the last turn. It only answers queries.
     fn control(&self) -> ControlServer {
-        let journal = self.directory.path().join("journal.db");
+        let journal = self.journal();
         let for_past = journal.clone();
         ControlServer {
             mailbox: tokio::sync::mpsc::channel(1).0,

@@ -1,13 +1,14 @@
-//! The text of the web UI's confirmations, and typical notifications.
+//! The text of the web UI's pages and confirmations, and typical notifications.
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use spot_backend::Secret;
-use spot_planner::status::{ClusterHistory, Published};
+use spot_planner::status::Published;
 use spot_remote::web::{Doors, ProcessCounters, ServiceFeed, Web, WebSettings};
-use spot_service::{SearchResults, Submission};
+use spot_service::Submission;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
@@ -33,6 +34,74 @@ fn the_confirmation_for_a_host_whose_vote_is_needed() {
     scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");
     confirmation(&mut scene, "/ask/down/host2");
     scene.matches("web-confirmation-vote");
+}
+
+#[test]
+fn nothing_is_said_to_have_happened_before_it_has() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "host2 is on for the evening");
+    confirmation(&mut scene, "/ask/empty/host2");
+    scene.spot("drain host2 --no-wait");
+    scene.spot("drain host2 --no-wait");
+
+    scene.at("Mon 19:30", "its guests have left");
+    confirmation(&mut scene, "/ask/undrain/host2");
+    scene.spot("freeze host2");
+    confirmation(&mut scene, "/ask/thaw/host2");
+    scene.matches("web-future-tense");
+}
+
+#[test]
+fn a_host_that_was_found_on_is_not_said_to_have_run_through_its_test_wake() {
+    let mut scene = Scene::start(&format!(
+        "{STOCK}\nhosts: [{{ name: host3, state: on }}]\nbegins: Sat 10:00\nends: Sat 12:00
+events: [{{ at: Sat 10:20, test-wake: host3 }}]"
+    ));
+    scene.at("Sat 10:45", "host3 has passed a test wake");
+    scene.spot("status");
+    cards(&mut scene, "/");
+    scene.matches("after-test-wake");
+}
+
+#[test]
+fn the_hours_of_a_host_and_the_week() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Tue 13:00");
+    scene.at("Tue 12:00", "an evening and a backup are over");
+    for path in ["/host/host1", "/host/host2"] {
+        section(&mut scene, path, "schedules");
+    }
+    for id in ["ahead", "coming", "past"] {
+        section(&mut scene, "/week", id);
+    }
+    scene.matches("web-week");
+}
+
+#[test]
+fn the_history_and_the_pages_of_its_actions() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Tue 02:00
+events:
+  - { at: Mon 18:00, up: host3, for: 8h, by: anna }
+  - { at: Mon 23:30, down: host2, by: anna }
+  - { at: Mon 23:40, crash: host3 }",
+    );
+    scene.at("Mon 23:45", "host2 was on for the evening, and host3 has crashed");
+    section(&mut scene, "/history", "entries");
+
+    // The actions that took host2 off are the last ones before the crash.
+    let steps = load(&mut scene, "/history?host=host2&steps=on");
+    let mut actions: Vec<&str> = steps
+        .split("href=\"/undertaking/")
+        .skip(1)
+        .filter_map(|rest| rest.split('"').next())
+        .collect();
+    actions.dedup();
+    for id in actions[..2].iter().rev() {
+        let page = load(&mut scene, &format!("/undertaking/{id}"));
+        let main = &page[page.find("<h1").expect(&page)..page.rfind("</main>").expect(&page)];
+        scene.write(&format!("GET /undertaking/{id}\n{}", text_of(main)));
+    }
+    scene.matches("web-history");
 }
 
 #[test]
@@ -81,6 +150,14 @@ pub fn cards(scene: &mut Scene, path: &'static str) {
     scene.write(&format!("GET {path}\n{}", text_of(&format!("{cards}{details}"))));
 }
 
+/// Writes the text of the section with this `id` on the page at `path`.
+fn section(scene: &mut Scene, path: &str, id: &str) {
+    let page = load(scene, path);
+    let (_, rest) = page.split_once(&format!("id=\"{id}\"")).expect(&page);
+    let (section, _) = rest.split_once("</section>").expect(&page);
+    scene.write(&format!("GET {path}#{id}\n{}", text_of(section)));
+}
+
 /// Writes the text of the overview, from its headline to its last card.
 pub fn overview(scene: &mut Scene) {
     let page = load(scene, "/");
@@ -96,12 +173,14 @@ pub fn family_link(scene: &mut Scene) {
     scene.write(&format!("GET /door/films ({status})\n{text}"));
 }
 
-fn load(scene: &mut Scene, path: &'static str) -> String {
+fn load(scene: &mut Scene, path: &str) -> String {
+    let path = path.to_owned();
     let (mailbox, mut submissions) = mpsc::channel(1);
     let published = scene.published();
+    let journal = scene.journal();
     let browser = std::thread::spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let page = visit(published, mailbox, path);
+        let page = visit(published, journal, mailbox, &path);
         tokio::task::LocalSet::new().block_on(&runtime.expect("a runtime"), page)
     });
 
@@ -113,15 +192,21 @@ fn load(scene: &mut Scene, path: &'static str) -> String {
     browser.join().expect("the page was loaded")
 }
 
-async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, path: &str) -> String {
+async fn visit(
+    published: Arc<Published>,
+    journal: PathBuf,
+    mailbox: mpsc::Sender<Submission>,
+    path: &str,
+) -> String {
     let (_service, published) = watch::channel(published);
     let mut doors = Doors::new(Default::default(), Default::default(), published.clone(), None);
     doors.add("films", Some(Secret::new("family")), None, &Default::default());
+    let searched = journal.clone();
     let feed = ServiceFeed {
         mailbox,
         published,
-        search: Arc::new(|_| Ok(SearchResults::default())),
-        past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
+        search: Arc::new(move |wanted| spot_service::search(&searched, wanted)),
+        past: Arc::new(move |from| spot_service::timeline(&journal, from)),
         process_counters: Arc::new(ProcessCounters::default),
     };
     let settings = WebSettings {
@@ -167,11 +252,14 @@ fn text_of(html: &str) -> String {
             Some("p" | "li" | "h2" | "dt" | "label" | "summary") => "\n",
             // A chart is written as a screen reader reads it.
             Some("svg") => {
-                let label =
-                    tag.split("aria-label=\"").nth(1).and_then(|rest| rest.split('"').next());
-                text += &format!("\n{}", label.unwrap_or_default());
+                text.extend(label_of(tag).map(|label| format!("\n{label}")));
                 continue;
             }
+            Some("span") if tag.contains("data-icon") => {
+                text.extend(label_of(tag).map(|label| format!(" ({label})")));
+                continue;
+            }
+            Some("span") if tag.contains("\"what\"") => " ",
             Some("title" | "text") => continue,
             Some("div") => "\n",
             Some("h3") => "\n# ",
@@ -190,4 +278,8 @@ fn text_of(html: &str) -> String {
         .filter(|line| !line.is_empty())
         .collect::<Vec<_>>()
         .join("\n  ")
+}
+
+fn label_of(tag: &str) -> Option<&str> {
+    tag.split("aria-label=\"").nth(1)?.split('"').next()
 }

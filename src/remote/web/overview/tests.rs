@@ -162,6 +162,10 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
     }))
     .unwrap();
 
+    for host in &mut status.hosts[1..] {
+        host.savings.total.asleep_seconds = Some(180_000);
+    }
+
     let left = |guest, minute: i64| GuestDeparture {
         guest: spot_model::Vmid(guest),
         host: "host3".into(),
@@ -191,7 +195,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "host3 may sleep, but it came up only just now. Until 11:10",
             "Quorum details host2 and host3 can never rest together",
             "Current power (2 hosts are not included)",
-            "5.0 kWh · 1.60 EUR saved 4 days off in total since 16 Nov",
+            "5.0 kWh · 1.60 EUR saved 2 hosts were off for 2 days on average since 16 Nov",
         ],
     );
     // The hosts come first, figures below; the page repeats nothing that a card shows.
@@ -452,10 +456,37 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
         &[
             "Today 09:00 – 11:00: it was requested by anna.",
             "Tue 18:00 – 22:00: schedule evenings.",
-            "Requested or manual 2.0 h",
+            "2.0 h : it was requested by anna",
         ],
     );
     says(&read(&page), &["Quiet hours Today 22:00 – Tue 07:00"]);
+}
+
+#[test]
+fn a_legend_has_only_the_colours_that_are_wide_enough_to_be_seen() {
+    let mut published = blank();
+    published.status.hosts = vec![host("host3", "awake", &json!({}))];
+    let on_for = |kind, sentence: &str| {
+        let (code, remedy) = Default::default();
+        let cause = OnCause { kind, code, guest: None, sentence: sentence.into(), remedy };
+        Entry::OnFor { host: "host3".into(), cause, watts: None }
+    };
+    let entries = [
+        (at("2026-11-23T02:55:00Z"), &on_for(OnKind::Switching, "it boots")),
+        (at("2026-11-23T03:00:00Z"), &on_for(OnKind::Schedule, "schedule mornings")),
+        (at("2026-11-23T06:00:00Z"), &on_for(OnKind::Blocked, "a task runs")),
+        (at("2026-11-23T06:03:00Z"), &on_for(OnKind::Person, "it was requested")),
+    ];
+    let page = page_of_host3(published, ClusterHistory::of(at("2026-11-16T10:00:00Z"), entries));
+
+    let legends: Vec<_> = page.split("<ul class=\"legend\"").skip(1).collect();
+    assert_eq!(legends.len(), 2, "one for each chart");
+    for legend in legends {
+        let text = read(legend.split("</ul>").next().unwrap());
+        assert!(text.starts_with("Schedule Requested or manual Off"), "{text}");
+    }
+    assert!(!page.contains("<g data-on=\"blocked\""), "no bar has a colour without a legend");
+    says(&read(&page), &["3 min : a task runs"]);
 }
 
 #[test]

@@ -1,0 +1,49 @@
+//! The one legend of a chart. It lists only what the bars show.
+
+use std::collections::BTreeSet;
+
+use maud::{Markup, html};
+use spot_messages::with_capital;
+use spot_planner::status::week::kind_name;
+
+use super::{Chart, Row, THINNEST, code};
+
+impl Chart<'_> {
+    /// `off` is what a time without a bar means.
+    pub fn legend(&self, rows: &[Row<'_>], off: &str) -> Markup {
+        let drawn: Vec<_> = rows.iter().flat_map(|row| self.coloured(&row.periods)).collect();
+        let kinds_of = |open: bool| -> BTreeSet<_> {
+            drawn.iter().filter(|(period, _)| period.open == open).map(|(_, kind)| *kind).collect()
+        };
+        let certain = kinds_of(false);
+        let uncertain = kinds_of(true);
+        let has_booking = rows
+            .iter()
+            .flat_map(|row| &row.booked_off)
+            .any(|booking| self.width(booking.from, booking.until) > 0.0);
+
+        html! {
+            ul.legend aria-label="Legend" {
+                @for kind in certain.union(&uncertain) {
+                    li {
+                        span.key.open[!certain.contains(kind)] data-on=(code(*kind)) {}
+                        (with_capital(&kind_name(*kind)))
+                    }
+                }
+                @if !uncertain.is_empty() {
+                    li { @for kind in &uncertain { span.key.open data-on=(code(*kind)) {} } "May be on" }
+                }
+                @if has_booking { li { span.key.booked {} "Booked off" } }
+                @if rows.iter().any(|row| self.has_gap(row)) { li { span.key.off {} (off) } }
+                @if self.begins_unknown() { li { span.key.unknown {} "Unknown" } }
+                li { span.key.now {} "Now" }
+            }
+        }
+    }
+
+    /// Whether the empty track shows anywhere in this row.
+    fn has_gap(&self, row: &Row<'_>) -> bool {
+        let on: f64 = row.periods.iter().map(|period| self.width(period.from, period.until)).sum();
+        100.0 - self.position(self.known_since) - on >= THINNEST
+    }
+}
