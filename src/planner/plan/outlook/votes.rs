@@ -45,6 +45,9 @@ pub struct VoteOutlook {
     turns_allowed: bool,
     /// The service has just started, and has not read yet whether a QDevice votes.
     pub is_provisional: bool,
+    /// The hosts with votes that were shut down manually and may only be rebooting, each with the
+    /// time until which it would otherwise stay off.
+    rebooting: Vec<(HostName, Timestamp)>,
 }
 
 /// One way in which the coming days may go. The more hours one host has, the fewer another may need
@@ -148,7 +151,17 @@ impl VoteOutlook {
             open_votes: quorum.open_votes,
             turns_allowed: quorum.open_votes > 0 && turns_are_safe(ctx),
             is_provisional: quorum.open_votes > 0 && ctx.ledger.device.is_none(),
+            rebooting: rebooting_voters(ctx),
         }
+    }
+
+    /// The time before which the vote of `host` may turn out not to be needed, because the outlook
+    /// lacks votes that may be there at any moment.
+    pub(crate) fn vote_is_in_doubt_until(&self, host: &HostName) -> Option<Timestamp> {
+        if self.is_provisional {
+            return Some(Timestamp::MAX);
+        }
+        self.rebooting.iter().filter(|(other, _)| other != host).map(|(_, until)| *until).max()
     }
 
     /// The outlook if every host could go off, except those that have the vote because they cannot.
@@ -357,18 +370,26 @@ fn is_relieved(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether a host that is off will be a candidate as soon as the QDevice has been read.
 fn awaits_first_choice(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let record = ctx.ledger.host(host);
-    ctx.ledger.device.is_none()
-        && !record.member
-        && record.hold.is_none()
-        && votes_of(ctx, host) > 0
+    ctx.ledger.device.is_none() && !ctx.ledger.host(host).member && may_vote(ctx, host)
+}
+
+fn rebooting_voters(ctx: &PlanContext<'_>) -> Vec<(HostName, Timestamp)> {
+    ctx.desired
+        .iter()
+        .filter(|(host, desired)| desired.may_be_rebooting && may_vote(ctx, host))
+        .map(|(host, _)| (host.clone(), away_until(ctx, host).unwrap_or(Timestamp::MAX)))
+        .collect()
+}
+
+/// Whether a host has votes, and is neither drained nor frozen.
+fn may_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    votes_of(ctx, host) > 0 && ctx.ledger.host(host).hold.is_none()
 }
 
 /// When a host that was shut down manually can be a voter again.
 fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let may_vote = votes_of(ctx, host) > 0 && ctx.ledger.host(host).hold.is_none();
     let stays_down = ctx.shut_down_manually(host).is_some() && !ctx.request_ends_shutdown(host);
-    if !may_vote || !stays_down {
+    if !may_vote(ctx, host) || !stays_down {
         return None;
     }
 
@@ -420,6 +441,7 @@ policies:
             open_votes: 1,
             turns_allowed,
             is_provisional: false,
+            rebooting: Vec::new(),
         }
     }
 

@@ -272,10 +272,17 @@ impl<'p> Outlook<'p> {
         let assumption = self.votes.assumption(variant.course, host);
         let own = OwnHours::new(outlook, &subject.reasons, assumption);
         let mut claims: Vec<_> = own.periods.iter().map(OnClaim::from).collect();
-        let may_need_no_vote = self.votes.is_provisional && assumption.is_hindered;
-        if !may_need_no_vote {
-            claims.extend(self.vote_claims(host, &own, &variant.voters));
-            claims.extend(self.notice_of_present_voter(host, &own, &variant.voters));
+        match self.votes.vote_is_in_doubt_until(host).filter(|_| assumption.is_hindered) {
+            // Without the turns that are in doubt, the courses disagree on their times.
+            Some(until) => {
+                let mut later_turns = variant.voters.clone();
+                later_turns.retain(|(_, from, _)| until <= *from);
+                claims.extend(self.vote_claims(host, &own, &later_turns));
+            }
+            None => {
+                claims.extend(self.vote_claims(host, &own, &variant.voters));
+                claims.extend(self.notice_of_present_voter(host, &own, &variant.voters));
+            }
         }
 
         if let Some(end) = outlook.end_of_min_on {
