@@ -462,6 +462,37 @@ fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
 }
 
 #[test]
+fn a_machine_is_known_as_the_server_of_a_storage_by_its_address() {
+    // A simulated machine has its name as its address.
+    let world = "
+hosts: [{ name: host1 }, { name: host2 }]
+machines: [{ name: localhost, mac: 'a8:a1:59:00:00:08' }]
+storages: [{ name: tank, shared: true, kind: nfs, served_by: localhost }]
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: full }]
+";
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let port = listener.local_addr().expect("its address").port();
+    let filer = format!("filer: {{ tcp: 'localhost:{port}', off: {{ run: [/bin/true] }} }}");
+
+    for (keys, is_reported) in [
+        ("tier: medium", true),
+        ("tier: medium, serves: [{ storage: tank, busy_when: guests }]", false),
+        ("tier: low", false),
+    ] {
+        let policy = format!(
+            "hosts:\n  host1: {{ tier: low }}\n  host2: {{ tier: low }}\n  \
+             filer: {{ {keys}, mac: 'a8:a1:59:00:00:08' }}\n"
+        );
+        let home = Home::at_speed(world, &policy, 1);
+        home.configure(|config| config.replace("machines:\n", &format!("machines:\n  {filer}\n")));
+
+        let (_, out, _) = home.spot(&["doctor", "-v"]);
+        assert_eq!(out.contains("filer serves storage tank, but"), is_reported, "{keys}\n{out}");
+        assert_eq!(out.contains("every storage on a host or"), !is_reported, "{keys}\n{out}");
+    }
+}
+
+#[test]
 fn guests_that_need_each_other_get_the_commands_that_make_pve_fit() {
     let world = WORLD.replace("served_by: host2", "served_by_guest: 140").replace(
         "backups:",
