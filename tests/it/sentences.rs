@@ -575,6 +575,25 @@ fn the_measures_of_a_use_are_named() {
 }
 
 #[test]
+fn an_idle_guest_is_only_checked_after_its_backup() {
+    let blocks =
+        Said::of_story("an-idle-guest-is-not-called-in-use-after-a-backup").blocks("guest_in_use");
+
+    assert!(!blocks.is_empty());
+    for block in blocks {
+        assert!(block.sentence.ends_with("while spot checks whether it is in use"), "{block:?}");
+    }
+}
+
+#[test]
+fn the_history_names_no_end_for_a_machine_that_is_left_on() {
+    let said = Said::of_story("a-nas-that-a-person-switched-on-is-left-on");
+
+    assert_eq!(said.lines("was switched on manually; it stays on at least until").len(), 1);
+    assert_eq!(said.lines("stays on until"), [""; 0]);
+}
+
+#[test]
 fn in_use_is_recommended_only_for_a_rule_without_it() {
     // For the first 24 hours, spot waits for the guests that it found running in any case.
     for (key, is_recommended) in
