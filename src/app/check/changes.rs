@@ -63,7 +63,12 @@ pub fn print_list(
 
     output::line(&escaped(title))?;
     for change in changes {
-        output::line(&format!("- {}", console.localised(&escaped(change))))?;
+        let change = console.localised(&escaped(change));
+        if output::terminal() {
+            output::line(&console.wrapped("- ", "  ", &change))?;
+        } else {
+            output::line(&format!("- {change}"))?;
+        }
     }
     Ok(())
 }
