@@ -73,6 +73,8 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
     let checks = document["checks"].as_array().expect("checks");
     let users = checks.iter().find(|check| check["sentence"] == "`users` reports host2 as idle");
     assert!(users.is_some_and(|check| check["state"] == "good"), "{document:#}");
+    // Whether PVE's API has a maintenance mode depends on its version, which this check ignores.
+    assert!(out.contains("HA guests one by one") && !out.contains("maintenance mode"), "{out}");
 
     for (code, state, sentence, remedy) in [
         ("version", "warning", "host1 runs PVE 8.1.4", "full-upgrade"),
