@@ -553,7 +553,11 @@ fn the_status_names_the_guest_in_use_and_its_limit_and_announces_no_earlier_end(
         let limit = music.in_use.and_then(|in_use| in_use.limit).map(time);
         assert_eq!(limit.as_deref(), Some("23:00"), "{}", status.at);
         let host2 = &status.hosts[1];
-        assert!(host2.reasons.iter().any(|reason| reason.sentence == "guest 103 is in use"));
+        let day = status.at.strftime("%F");
+        let in_use = format!(
+            "guest 103 is in use, and keeps the host on until {day}T23:00:00Z at the latest"
+        );
+        assert!(host2.reasons.iter().any(|reason| reason.sentence == in_use));
         assert_eq!(host2.reasons_end(), None, "{}", status.at);
     }
 }
