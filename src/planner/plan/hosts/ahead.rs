@@ -14,6 +14,7 @@ use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
+use spot_policy::calendar::Opening;
 use spot_policy::{HostSettings, WakeAhead};
 
 use super::wake::end_of_min_off;
@@ -23,6 +24,7 @@ use crate::plan::guests::pacing::{bandwidth, link, overhead};
 use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::obstacle::may_restart;
+use crate::reasons::schedule::is_remainder_too_short;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, Rank, ReasonSource, backup_needs, outage, pauses, requests};
 
@@ -192,7 +194,27 @@ pub(super) fn announced_estimate(
         estimate.opens <= at && ctx.policy.scheduled(host, at, &[]).next().is_none()
     };
     let is_missed = matches!(estimate.delay, Some((WakeDelay::QuietHours, end)) if is_over_by(end));
-    (!is_paused && !is_missed).then_some(estimate)
+    let is_skipped = is_skipped_remainder(ctx, host, settings, estimate.opens);
+    (!is_paused && !is_missed && !is_skipped).then_some(estimate)
+}
+
+/// Whether all that `opens` at that time is the rest of a window after a booking to be off, and is
+/// too short for a wake.
+fn is_skipped_remainder(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &HostSettings,
+    opens: Timestamp,
+) -> bool {
+    let is_too_short = |window: Opening| {
+        window.opens < opens
+            && window.closes.is_some_and(|end| is_remainder_too_short(opens, end, settings.min_on))
+    };
+
+    let mut windows = ctx.policy.scheduled(host, opens, &[]).peekable();
+    ctx.ledger.host(host).off_bookings.iter().any(|booking| booking.until == opens)
+        && windows.peek().is_some()
+        && windows.all(|window| is_too_short(window.opening))
 }
 
 fn estimate(
