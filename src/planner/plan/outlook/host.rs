@@ -166,8 +166,11 @@ pub enum Trust {
     From(Timestamp),
     /// The stay does not get its host the vote, but lets it keep a vote that it has.
     KeepsVote,
-    /// A person may switch the host off at any moment: it was switched on or rebooted manually.
+    /// A person may switch the host off at any moment: it was switched on manually.
     PowerButton,
+    /// The host was rebooted during this stay, which therefore earns it no turn with the vote. It
+    /// still gets the vote if it can never go off.
+    Rebooted,
     /// The stay has no bearing on the votes.
     Ignored,
 }
@@ -359,6 +362,13 @@ impl HostOutlook {
             .map(|stay| stay.from..stay.latest_end)
     }
 
+    /// The times in which it may already be on when a window opens, so that its `min_on` ends
+    /// earlier than after a wake for that window.
+    pub fn possible_stays(&self) -> impl Iterator<Item = Range<Timestamp>> {
+        let uses = self.stays.iter().filter(|stay| stay.kind == OnKind::InUse);
+        self.possible_demand().chain(uses.map(|stay| stay.from..stay.latest_end))
+    }
+
     /// By how much hooks and checks delay each power-off.
     pub fn overrun_if(&self, ending: Ending) -> Duration {
         match (ending, self.terms.overrun) {
@@ -433,8 +443,10 @@ impl ForeseenStay {
 
         let trust = if !is_independent_of_vote(reason) || reason.kind() == OnKind::Guests {
             Trust::Ignored
-        } else if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
+        } else if is_manual(ctx, host, reason) {
             Trust::PowerButton
+        } else if was_rebooted_in(ctx, host, reason) {
+            Trust::Rebooted
         } else if reason.source == ReasonSource::Postponed {
             Trust::KeepsVote
         } else if reason.until.is_none() || may_end_early(&reason.code) {

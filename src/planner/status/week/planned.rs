@@ -235,7 +235,7 @@ impl<'p> Outlook<'p> {
                 shown: terms.min_on,
                 reaches: terms.min_on.saturating_sub(BOOT_VARIES_BY),
                 possible_stays: if assumption.is_hindered {
-                    outlook.possible_demand().collect()
+                    outlook.possible_stays().collect()
                 } else {
                     Vec::new()
                 },

@@ -217,7 +217,7 @@ impl CandidateState<'_> {
                 ExpectedStay::TwoHoursOrMore
             }
             Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
-            Trust::PowerButton => ExpectedStay::PowerButton,
+            Trust::PowerButton | Trust::Rebooted => ExpectedStay::PowerButton,
             Trust::Ignored => ExpectedStay::NoReason,
         }
     }
