@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, StateCode};
 
 use super::{HostView, NextSwitch, Published, ReasonView};
-use crate::ledger::Wants;
+use crate::ledger::{OnKind, Wants};
 
 /// A pause before a window ends at most this much earlier, so that the host can boot.
 const BOOT_AFTER_PAUSE: Duration = Duration::from_mins(10);
@@ -80,6 +80,11 @@ impl HostView {
         reason.until.filter(|_| !changes_nothing && reason.code != ReasonCode::Idle)
     }
 
+    /// Whether the quorum keeps the host on after its main reason has ended.
+    pub fn stays_on_for_vote(&self) -> bool {
+        self.next_reason.as_ref().is_some_and(|next| next.kind == OnKind::Vote)
+    }
+
     /// Whether the host is certain to turn off or on when `reason` ends.
     pub fn switches_at_end_of(&self, reason: &ReasonView) -> bool {
         match self.next_switch {
@@ -107,6 +112,10 @@ impl Published {
     /// An earlier `spot down` that a request overrules for now, if it will keep the host off in a
     /// window after that request has ended.
     pub fn down_after_requests<'h>(&self, host: &'h HostView) -> Option<&'h ReasonView> {
+        if host.stays_on_for_vote() {
+            return None;
+        }
+
         let policy = self.policy.as_deref()?;
         let requests_end = host.reasons_end()?;
         let needed_from = match policy.opening(&host.name, requests_end, &self.backups) {

@@ -369,11 +369,14 @@ impl CommandContext<'_> {
     }
 
     /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`, if it
-    /// changes the hours of the host.
+    /// changes the hours of the host. A host that the quorum needs does not stay off.
     fn pause_after_lease(&self, name: &HostName, lease_end: Timestamp) -> Option<Text> {
         let forecast = self.forecast?;
         let pause = pauses(&self.facts()?, name).into_iter().find(ActivePause::is_command)?;
-        if pause.end() <= lease_end || !forecast.depends_on_pause(name) {
+        if pause.end() <= lease_end
+            || forecast.may_stay_on_for_vote(name, lease_end)
+            || !forecast.depends_on_pause(name)
+        {
             return None;
         }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
+use spot_planner::ledger::OnKind;
 use spot_planner::status::Published;
 use spot_planner::status::week::{DAYS, HostHours, Outlook, forecast_end, time_words};
 
@@ -115,6 +116,16 @@ impl<'a> CommandForecast<'a> {
             Wake { at: period.from, words: format!("{time} ({})", hours.cause_of_wake(period)) }
         });
         Some(TimeOff::Planned { begins, wake })
+    }
+
+    /// Whether the quorum may keep `host` on after `from`, before it can first go off.
+    pub(super) fn may_stay_on_for_vote(&self, host: &HostName, from: Timestamp) -> bool {
+        hours_in(&self.outlook, self.after, host).is_some_and(|hours| {
+            let off = hours.power_off_after(from).latest;
+            hours.periods.iter().any(|period| {
+                period.kind == OnKind::Vote && from < period.until && period.from < off
+            })
+        })
     }
 
     /// Whether the hours of `host` are known to be different if nobody kept it off.

@@ -103,7 +103,13 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
             }
             _ => reason(console, host, shown),
         };
-        if host.is_overruled(shown) { format!("after that it stays off: {words}") } else { words }
+        if !host.is_overruled(shown) {
+            words
+        } else if host.stays_on_for_vote() {
+            format!("it turns off once the quorum no longer needs it: {words}")
+        } else {
+            format!("after that it stays off: {words}")
+        }
     });
 
     match obstacle(console, host, problems) {

@@ -117,7 +117,8 @@ fn a_needed_voter_is_not_said_to_stay_off() {
                 status.hosts[2].reasons.iter().any(|reason| reason.code == ReasonCode::Votes);
             let reply = record.replies.last().expect("a reply");
             assert!(votes, "host3 is on for the quorum at 18:00");
-            let is_left_open = reply.contains("or later") && !reply.contains("stays off");
+            assert!(!reply.contains("stays off"), "{reply}");
+            let is_left_open = reply.contains("or later");
             assert!(is_left_open || reply.contains("(the cluster needs its vote)"), "{reply}");
         }
     }
