@@ -5,12 +5,14 @@ use std::time::Duration;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::{Guest, GuestRunState};
-use crate::task::{Caller, Step, TaskAction};
+use crate::task::{Caller, Step, TaskAction, TaskId};
 use crate::world::World;
 
 /// How long startall waits after each guest without an `up` delay (VMs only; containers do not
 /// wait).
 const UP_DELAY: Duration = Duration::from_secs(3);
+/// startall has begun this long after the API of its host is up.
+const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(5);
 /// How long startall needs to start one guest.
 const ONE_START: Duration = Duration::from_secs(2);
 
@@ -42,6 +44,7 @@ impl World {
             wanted.iter().map(|guest| (guest.vmid, ONE_START + pause(guest))).collect();
 
         let task = self.begin_task(host, "startall", None, &Caller::root(), TaskAction::Nothing);
+        self.date_back_to_boot(task, host);
         let mut at = Duration::from_millis(100);
         for (vmid, takes) in plan {
             self.queue_task_step(task, at, Step::StartOne(vmid));
@@ -49,6 +52,18 @@ impl World {
         }
         self.queue_task_step(task, at, Step::Done);
         at
+    }
+
+    /// PVE begins its startall right after the boot, and waits for the quorum within that task.
+    fn date_back_to_boot(&mut self, startall: TaskId, host: &HostName) {
+        let host = &self.hosts[host];
+        let began = host.joined_at + host.api_takes + STARTALL_BEGINS_WITHIN;
+        let task = self.tasks.get_mut(&startall).expect("it has just begun");
+        if began < task.started {
+            let [old, new] = [task.started, began].map(|at| format!(":{:08X}:", at.as_second()));
+            task.upid = task.upid.replace(&old, &new);
+            task.started = began;
+        }
     }
 
     /// PVE's stopall at a shutdown, which skips the guests of the HA manager. Returns how long it
