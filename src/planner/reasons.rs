@@ -27,6 +27,7 @@ pub mod identity;
 pub mod idle;
 pub mod in_use;
 pub mod knock;
+mod later;
 pub(crate) mod later_backups;
 pub(crate) mod lease;
 pub mod load;

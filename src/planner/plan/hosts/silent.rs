@@ -10,17 +10,14 @@ use jiff::Timestamp;
 use spot_model::{Answer, HostName, Question};
 
 use crate::detect::{LOST_AFTER, SAME_OUTAGE_WITHIN};
-use crate::ledger::{LeaveCause, Presence, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{LeaveCause, Presence};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
-use crate::reasons::{Blocker, PlanResult, Reason, ReasonSource, Urgency, blocked, outage};
+use crate::reasons::{Blocker, PlanResult, Reason, blocked, outage};
 
 /// A silent host is asked at its own address this often, the first time this long after it fell
 /// silent.
 const ASKED_EVERY: Duration = Duration::from_secs(30);
-/// A silence is noticed up to this late, so a command from that long before may have been given
-/// when the host was already silent.
-const NOTICED_WITHIN: Duration = Duration::from_mins(1);
 
 /// Whether the state of `host` is unknown, and it was not last seen off either.
 pub(super) fn may_be_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -72,7 +69,7 @@ pub(super) fn may_be_under_repair(
         outage::mains_reported_back(ctx).is_some_and(|back| since <= back + SAME_OUTAGE_WITHIN);
     !mains_are_back
         && !outage::power_returned_after(ctx, since)
-        && !reasons.iter().any(|reason| began_after(reason, since))
+        && !reasons.iter().any(|reason| reason.began_after(since))
 }
 
 /// Whether a host that may be running is woken now. If it only waits, it gets no block of its own,
@@ -85,8 +82,7 @@ pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason
         return Err(Blocker::AwaitingData);
     }
 
-    let is_asked_for =
-        reasons.iter().any(|reason| reason.commanded() && began_after(reason, since));
+    let is_asked_for = reasons.iter().any(|reason| reason.commanded() && reason.began_after(since));
     if outage::is_on_battery(ctx, host) && !is_asked_for {
         return blocked!("off_on_battery/waits", host).temporary();
     }
@@ -117,20 +113,5 @@ fn fell_silent(ctx: &PlanContext<'_>, host: &HostName) -> Timestamp {
     match ctx.ledger.unseen_since() {
         Some(since) if !ctx.seen.is_machine(host) => since,
         Some(_) | None => ctx.now,
-    }
-}
-
-fn began_after(reason: &Reason, fell_silent: Timestamp) -> bool {
-    let follows_from_silence = reason.source.urgency() == Urgency::Vital
-        || matches!(reason.source, ReasonSource::Notice | ReasonSource::Postponed);
-    if follows_from_silence {
-        false
-    } else if reason.commanded() {
-        reason.since + NOTICED_WITHIN > fell_silent
-    } else if reason.source == ReasonSource::Ahead {
-        // A window that was about to open counts only once it has opened.
-        reason.since > fell_silent + WINDOW_COUNTS_AS_OPEN
-    } else {
-        reason.since > fell_silent
     }
 }
