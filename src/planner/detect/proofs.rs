@@ -161,7 +161,10 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
     // A lost host may have no power, and the state of an unseen one is unknown. The cluster rejects
     // one that returns with an old corosync.conf. None of these shows that it does not wake.
     let asleep = record.presence() == Presence::Off && facts.seen.quorate == Some(true);
+    // Nor does a wake that a power cut has interrupted.
+    let had_power = ledger.waking(host).is_none_or(|wake| ledger.power_back < Some(wake.since));
     if asleep
+        && had_power
         && !no_sender
         && ledger.config_version <= record.config_version_at_leave
         && facts.proven(host)
