@@ -14,11 +14,8 @@ use jiff::Timestamp;
 pub use power_off::announced_power_off;
 use power_off::{power_off_alert, use_limit_alert};
 use serde::{Deserialize, Serialize};
-use spot_messages::problems::{
-    AT_ONCE, AlertRule, Flag, REBOOT_GRACE, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR,
-};
+use spot_messages::problems::{AT_ONCE, AlertRule, Flag, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR};
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, list};
-use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
@@ -156,6 +153,7 @@ pub enum AlertTopic {
     LeaseEnded {
         holder: String,
     },
+    PowerCut,
 }
 
 impl AlertTopic {
@@ -182,6 +180,7 @@ impl AlertTopic {
             AlertTopic::CameBack => "came_back",
             AlertTopic::Sleeps => "goes_off",
             AlertTopic::LeaseEnded { .. } => "lease_ended",
+            AlertTopic::PowerCut => "power_cut",
         }
     }
 
@@ -191,7 +190,7 @@ impl AlertTopic {
         match self {
             Blocked(code) => code.has(Flag::Event),
             Lost | NoQuorum | Rescue | Trouble | PolicyRefused | PolicyUnreached => false,
-            PolicyTaken { .. } | FoundOn | CameBack | Sleeps | LeaseEnded { .. } => true,
+            PolicyTaken { .. } | FoundOn | CameBack | Sleeps | LeaseEnded { .. } | PowerCut => true,
         }
     }
 
@@ -218,10 +217,11 @@ pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
     found.extend(commit_alert(status));
+    found.extend(power_cut_alert(status));
     found
 }
 
-fn is_news(at: Timestamp, status: &Status) -> bool {
+pub(crate) fn is_news(at: Timestamp, status: &Status) -> bool {
     status.at.duration_since(at).unsigned_abs() < MAX_EVENT_AGE
 }
 
@@ -260,8 +260,8 @@ pub fn states(status: &Status) -> Vec<Alert> {
     }
 
     for host in &status.hosts {
-        if has_stopped_responding(host, status) {
-            found.extend(lost_host_alert(host, status));
+        if has_stopped_responding(host) {
+            found.extend(lost_host_alert(host));
         }
         if is_being_woken(host, status) {
             let rescues = host.reasons.iter().filter(|reason| reason.code == ReasonCode::Rescue);
@@ -283,42 +283,27 @@ fn has_just_changed_state(host: &HostView, status: &Status) -> bool {
     host.since.is_some_and(|since| is_news(since, status))
 }
 
-fn has_stopped_responding(host: &HostView, status: &Status) -> bool {
+fn has_stopped_responding(host: &HostView) -> bool {
     // A node that is woken at once shows as starting, but its guests have crashed all the same. A
     // machine beside the cluster may only be rebooting.
-    let was_just_lost =
-        host.node.is_some() && has_just_changed_state(host, status) && is_missing(host);
+    let is_lost_node = host.node.is_some() && is_missing(host);
     // A voter that is shut down in order counts as lost until the quorum is back. The plan knows
     // the difference for every host of the policy.
     let left_in_order = host.tier.is_some() && !is_missing(host);
-    (host.state == StateCode::Lost && !left_in_order) || was_just_lost
+    (host.state == StateCode::Lost && !left_in_order) || is_lost_node
 }
 
-fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
+fn lost_host_alert(host: &HostView) -> Option<Alert> {
     let name = &host.name;
-    let had_power_cut =
-        host.holds.iter().any(|block| block.part.as_deref() == Some(Blocked::POWER_CUT));
-    let sentence = if had_power_cut {
-        format!("there was a power cut, and {name} has not come back on by itself")
-    } else {
-        format!("{name} stopped responding")
-    };
-
     let remedy = if host.frozen {
         format!("spot wakes no frozen host; switch {name} on, or spot unfreeze {name}")
-    } else if had_power_cut {
-        format!("spot tries to wake {name} if it is needed; if it stays off, switch it on")
     } else if host.always_on() {
         format!("check {name}, and switch it on")
     } else {
         format!("check {name}; switch it on, or spot up {name}")
     };
 
-    let mut alert = Alert::defined(AlertTopic::Lost.host_key(host), sentence, remedy)?;
-    if status.standalone {
-        alert.after = REBOOT_GRACE - LOST_AFTER;
-    }
-    Some(alert)
+    Alert::defined(AlertTopic::Lost.host_key(host), format!("{name} stopped responding"), remedy)
 }
 
 /// Whether `spot` is waking a host, so that a rescue of the quorum is worth an alert. A host that
@@ -508,6 +493,18 @@ fn commit_alert(status: &Status) -> Option<Alert> {
     let wording = Wording { sentence, remedy: String::new() };
     let key = AlertTopic::PolicyTaken { commit }.cluster_key();
     Some(event_alert(key, AlertKind::Policies, Severity::Remark, wording))
+}
+
+/// A power cut after which nobody needs to do anything. It is only probable, because the crash of
+/// the only host that was on looks the same.
+fn power_cut_alert(status: &Status) -> Option<Alert> {
+    let back = status.hosts.iter().find_map(|host| host.power_back)?;
+    let sentence = format!(
+        "there was probably a power cut until {back:.0}; every host that is needed is on again"
+    );
+    let wording = Wording { sentence, remedy: String::new() };
+    let key = AlertTopic::PowerCut.cluster_key();
+    Some(event_alert(key, AlertKind::Hosts, Severity::Remark, wording))
 }
 
 /// Whether a block concerns a host that should be off, and is in this state.

@@ -1,15 +1,18 @@
 //! The one list of problems, which every interface shows and the notifications follow.
 //!
 //! Each turn finds what is wrong now: known causes in [`alerts`], and outcomes in [`symptoms`]. A
-//! finding is raised once it has lasted for its delay, unless a raised warning already explains it.
-//! From then on it stays on the list until its [`Proof`] is seen, also across a restart.
+//! finding is raised once it has lasted for its delay, unless a raised warning already explains it
+//! or its host is [`expected`] back. From then on it stays on the list until its [`Proof`] is seen,
+//! also across a restart.
 
 mod causes;
 mod counts;
 mod drained_starts;
+mod expected;
 mod faults;
+mod losses;
 mod monitors;
-mod planned_reboots;
+mod power_cuts;
 mod proof;
 mod raised;
 mod reboot_loops;
@@ -22,18 +25,19 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use counts::SymptomCounts;
+use expected::ExpectedHosts;
 use faults::is_fault;
 pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
+use losses::Loss;
 pub use monitors::{MonitorAnswer, monitor_answer};
-use planned_reboots::PlannedReboots;
 use proof::Ending;
 use renewal::ReportedCauses;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, Proof};
-use spot_model::{Here, HostName, Observation, Vmid};
+use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::backup_results::JobResult;
 use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::Plan;
@@ -87,6 +91,15 @@ struct TrackedProblem {
     /// host is no longer needed.
     #[serde(default)]
     lacks_sender: bool,
+    /// A wake fails because its host is lost. See [`causes::follows_from_loss`].
+    #[serde(default)]
+    follows_from_loss: bool,
+    /// Whether a host that is expected back explains the problem in this turn.
+    #[serde(skip)]
+    awaits_host: bool,
+    /// If that host returns early, the problem has until then to disappear.
+    #[serde(skip)]
+    clears_by: Option<Timestamp>,
     #[serde(skip)]
     ended: Option<Ended>,
 }
@@ -101,6 +114,11 @@ struct Ended {
 impl TrackedProblem {
     fn is_open(&self) -> bool {
         self.problem.raised.is_some() && self.ended.is_none()
+    }
+
+    /// Whether the owner knows of it. The alarm about a lost host stands for its failed wakes.
+    fn is_reported(&self) -> bool {
+        self.problem.raised.is_some() || (self.follows_from_loss && self.explained.is_some())
     }
 
     /// The total length of its pauses, if it is found again `now`.
@@ -156,7 +174,7 @@ impl TrackedProblem {
     }
 
     fn is_due_by(&self, time: Timestamp) -> bool {
-        self.is_found && self.problem.raised.is_none() && self.due <= time
+        self.is_found && !self.awaits_host && self.problem.raised.is_none() && self.due <= time
     }
 }
 
@@ -195,7 +213,8 @@ pub struct ProblemList {
     skipped_backups: Vec<AlertKey>,
     /// See [`spot_planner::plan::Reports::leased_for_backups`].
     leased_for_backups: Vec<(HostName, String)>,
-    planned_reboots: PlannedReboots,
+    expected: ExpectedHosts,
+    losses: BTreeMap<HostName, Loss>,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
     /// The hosts that `spot` has no means to wake.
@@ -256,6 +275,9 @@ impl ProblemList {
             if self.skipped_backups.contains(&alert.key) {
                 alert.severity = Severity::Remark;
             }
+            if alert.key.topic == AlertTopic::Lost {
+                self.explain_loss(&mut alert);
+            }
             self.track(alert, status);
         }
 
@@ -266,10 +288,26 @@ impl ProblemList {
         self.write_into(status, policy);
     }
 
+    /// Adds what is known of its cause to the `alert` about a lost host.
+    fn explain_loss(&self, alert: &mut Alert) {
+        let host = alert.key.host.as_deref().map(HostName::from);
+        if let Some((host, loss)) = host.and_then(|host| self.losses.get_key_value(&host)) {
+            loss.explain(alert, host, self.expected.back_by(host));
+        }
+
+        // Whether the host is missed is decided once. If it is needed only later, its wake is
+        // judged like any other.
+        if let Some(known) = self.tracked.get(&alert.key).filter(|known| known.is_open()) {
+            alert.severity = known.problem.severity;
+        }
+    }
+
     fn write_into(&mut self, status: &mut Status, policy: Option<&Policy>) {
         let mut listed = Vec::new();
         let mut solved = Vec::new();
-        for TrackedProblem { problem, is_found, ended, .. } in self.tracked.values_mut() {
+        for tracked in self.tracked.values_mut() {
+            let is_reported = tracked.is_reported();
+            let TrackedProblem { problem, is_found, ended, .. } = tracked;
             if let Some(policy) = policy {
                 problem.accepted = policy
                     .accepted
@@ -285,7 +323,7 @@ impl ProblemList {
                 if *is_found { is_fault(problem, status) } else { problem.fault && is_retried };
 
             match ended {
-                None if problem.fault || problem.raised.is_some() => listed.push(problem.clone()),
+                None if problem.fault || is_reported => listed.push(problem.clone()),
                 Some(Ended { how: Ending::Solved, .. }) if problem.raised.is_some() => {
                     solved.push(problem.clone())
                 }
@@ -338,21 +376,29 @@ impl ProblemList {
         }
 
         let lacks_sender = causes::lacks_sender(&problem, known, &self.unreachable);
+        let follows_from_loss = causes::follows_from_loss(&problem, &self.losses);
         // A host cannot go off while it has a reason to be on. So after a pause, the grace in which
         // an explained symptom may disappear begins anew.
         let was_paused = known.is_some_and(|known| known.paused_since.is_some());
         let explained = known
             .filter(|known| known.lacks_sender == lacks_sender)
+            .filter(|known| known.follows_from_loss == follows_from_loss)
             .and_then(|known| known.explained)
             .map(|at| if was_paused { status.at } else { at });
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
-        let rebooted = self.planned_reboots.explains_until(&problem).unwrap_or(Timestamp::MIN);
+
+        let back_by = self.expected.explains_until(&problem);
+        let clears_by = match back_by {
+            Some(back_by) => Some(back_by.min(status.at + after)),
+            None => known.and_then(|known| known.clears_by),
+        };
+        let awaited = back_by.or(clears_by).unwrap_or(Timestamp::MIN);
 
         let tracked = TrackedProblem {
             proof: proof::required(&problem, status),
             cause,
-            due: recovered.max(rebooted).max(problem.since + paused + after),
+            due: recovered.max(awaited).max(problem.since + paused + after),
             paused,
             paused_since: None,
             last_found: status.at,
@@ -360,6 +406,9 @@ impl ProblemList {
             is_found: true,
             explained,
             lacks_sender,
+            follows_from_loss,
+            awaits_host: back_by.is_some(),
+            clears_by,
             ended: None,
             problem,
         };
@@ -394,8 +443,7 @@ impl ProblemList {
                 tracked.proof
             };
 
-            let ending =
-                proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
+            let ending = proof::ending(proof, tracked, status, stopped);
             tracked.ended = ending.map(|how| Ended { at: status.at, how });
         }
     }
@@ -509,7 +557,6 @@ impl ProblemList {
     fn refresh_facts(
         &mut self,
         policy: Option<&Policy>,
-        here: &Here,
         seen: &Observation,
         ledger: &Ledger,
         now: Timestamp,
@@ -517,9 +564,6 @@ impl ProblemList {
         self.unjudged = proof::unjudged(seen);
         self.backup_results.clone_from(&ledger.backups.results);
         self.skipped_backups = skipped_backups::intended(ledger, &self.skipped_backups, now);
-        self.planned_reboots = policy
-            .map(|policy| PlannedReboots::find(policy, here, seen, ledger, now))
-            .unwrap_or_default();
 
         self.unreachable = seen
             .send_failures
@@ -588,11 +632,27 @@ impl<S: Backend> Service<S> {
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
 
-        self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
+        self.problems.refresh_facts(policy, seen, ledger, status.at);
         self.problems.leased_for_backups.clone_from(&plan.reports.leased_for_backups);
+
+        // Working out the facts takes time, and in most turns no host is missing.
+        let facts = policy
+            .filter(|_| expected::may_apply(ledger) || self.problems.counts.power_cut.is_open())
+            .map(|policy| Facts::new(policy, seen, ledger, status.at));
+        (self.problems.expected, self.problems.losses) = facts
+            .as_ref()
+            .map(|facts| {
+                (ExpectedHosts::find(facts, &self.settings.here), losses::find(facts, plan))
+            })
+            .unwrap_or_default();
 
         let raised_before = self.problems.raised_times();
         self.problems.update(status, findings, stopped, policy);
+        if let Some(facts) = &facts {
+            self.problems.counts.power_cut.follow(facts, plan, status);
+        }
+        self.problems.counts.power_cut.write_into(status);
+
         self.problems.record_raised(&raised_before, &mut self.store, self.backend.now());
         self.problems.save_if_changed(&mut self.store);
     }

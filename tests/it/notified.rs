@@ -157,9 +157,34 @@ fn a_silent_qdevice_is_not_declared_over_when_another_host_reports_it() {
 
 #[test]
 fn a_host_that_a_power_cut_left_off_is_reported_once_and_with_that_cause() {
-    let sent = lines("a-voter-stays-off-after-a-power-cut", "(urgent)");
+    let sent = lines("a-restart-does-not-prolong-the-wait-after-a-power-cut", "(urgent)");
     let [(_, warning)] = &sent[..] else { panic!("{sent:?}") };
     assert!(warning.contains("there was a power cut"), "{warning}");
+}
+
+#[test]
+fn a_power_cut_that_needs_nobody_is_worth_one_remark() {
+    for (story, words) in [
+        ("a-voter-stays-off-after-a-power-cut", "every host that is needed is on again"),
+        ("an-unneeded-host-stays-off-after-a-power-cut", "host2 has not come back on"),
+    ] {
+        let mut sent = lines(story, "(remark)");
+        sent.retain(|(_, what)| what.contains("power cut"));
+        let [(_, remark)] = &sent[..] else { panic!("{story}: {sent:?}") };
+        assert!(remark.contains(words), "{remark}");
+    }
+}
+
+#[test]
+fn a_crash_is_not_called_a_power_cut() {
+    assert_eq!(lines("a-host-that-is-lost-and-woken-at-once-is-reported", "power cut"), []);
+}
+
+#[test]
+fn a_lost_host_and_its_failed_wakes_have_one_all_clear() {
+    let ends = lines("a-crashed-host-under-repair", "(over) host2");
+    let [(_, end)] = &ends[..] else { panic!("{ends:?}") };
+    assert!(end.contains("stopped responding"), "{end}");
 }
 
 #[test]

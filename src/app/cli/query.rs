@@ -292,6 +292,7 @@ impl OfflineState {
         let leases = LeaseView::all(&active_with_ends(facts, name), record);
         HostView {
             was_asked_for: false,
+            power_back: None,
             may_be_in_use_unnoticed: false,
             may_be_rebooting: false,
             name: name.clone(),

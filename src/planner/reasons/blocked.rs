@@ -118,8 +118,6 @@ impl Blocked {
     pub const UNREAD: &str = "unread";
     /// A value of `part`: the only tasks that keep the host on are open consoles.
     pub const CONSOLE: &str = "console";
-    /// A value of `part`: the host is lost, and a power cut explains that.
-    pub const POWER_CUT: &str = "power_cut";
     /// A value of `part`: the guest only waits in line behind others in an ordinary start.
     pub const IN_TURN: &str = "in_turn";
     /// A value of `part`: the host is slow to become ready.

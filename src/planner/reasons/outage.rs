@@ -84,7 +84,7 @@ pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp>
 
 /// Whether the last reading of a UPS says that `host` has no mains power. A UPS that cannot be read
 /// stays on battery until the power is seen to return.
-pub(crate) fn is_on_battery(facts: &Facts<'_>, host: &HostName) -> bool {
+pub fn is_on_battery(facts: &Facts<'_>, host: &HostName) -> bool {
     mains_fail(facts.policy, facts.ledger, facts.seen, host)
         || battery_times(facts.policy, facts.ledger, facts.seen).any(|time| time.until.is_none())
 }
@@ -141,7 +141,7 @@ fn battery_times<'a>(
 }
 
 /// When a UPS last reported that the mains are back.
-pub(crate) fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
+pub fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
 }
 

@@ -61,6 +61,10 @@ pub struct HostView {
     /// A person has asked for it or its guests since its last sleep. Only notifications use this.
     #[serde(skip)]
     pub was_asked_for: bool,
+    /// When its power returned, if it is on and the cluster has just recovered from that power cut
+    /// without an alarm. The service sets this, and only notifications use it.
+    #[serde(skip)]
+    pub power_back: Option<Timestamp>,
     /// It is a machine that `spot` leaves on, because its use cannot be seen. Only notifications
     /// use this.
     #[serde(skip)]
@@ -459,6 +463,7 @@ impl StatusInputs<'_> {
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
+            power_back: None,
             may_be_in_use_unnoticed: desired.is_some_and(|desired| desired.may_be_in_use_unnoticed),
             may_be_rebooting: desired.is_some_and(|desired| desired.may_be_rebooting),
             guests: running.map(|(vmid, _)| *vmid).collect(),

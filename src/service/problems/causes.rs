@@ -1,23 +1,27 @@
 //! Which warning explains which symptom, so that one fault makes one notification.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_messages::problems::Proof;
 use spot_model::HostName;
 use spot_planner::status::{Problem, Severity};
 
+use super::losses::Loss;
 use super::{RECOVERY_GRACE, TrackedProblem};
 use crate::alerts::AlertKey;
 
 /// The order in which problems are raised: each one after those that may explain it.
 pub(super) fn rank(problem: &Problem) -> u8 {
     if problem.severity == Severity::Remark {
-        return 4;
+        return 5;
     }
     match problem.code {
-        BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 3,
-        BlockCode::GuestWaits => 2,
-        BlockCode::HostNotReady => 1,
+        BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 4,
+        BlockCode::GuestWaits => 3,
+        BlockCode::HostNotReady => 2,
+        BlockCode::NotReady | BlockCode::WakeFailing => 1,
         _ => 0,
     }
 }
@@ -39,6 +43,13 @@ pub(super) fn lacks_sender(
     }
 }
 
+/// Whether `problem` is the failed wake of a lost host, which has no reason to be on but those that
+/// it had at its loss.
+pub(super) fn follows_from_loss(problem: &Problem, losses: &BTreeMap<HostName, Loss>) -> bool {
+    let loss = problem.host.as_ref().and_then(|host| losses.get(host));
+    problem.code == BlockCode::WakeFailing && loss.is_some_and(|loss| !loss.has_later_reason)
+}
+
 /// Whether the owner knows of `cause`, so that `symptom` needs no notification of its own.
 pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) -> bool {
     if symptom.lacks_sender {
@@ -46,6 +57,14 @@ pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Time
             && !cause.problem.accepted
             && cause.problem.host == symptom.problem.host
             && (cause.lacks_sender || cause.problem.code == BlockCode::NoSender);
+    }
+
+    if symptom.problem.code == BlockCode::WakeFailing {
+        return symptom.follows_from_loss
+            && cause.is_open()
+            && cause.problem.code == BlockCode::HostLost
+            && cause.problem.host == symptom.problem.host
+            && cause.problem.needs_attention();
     }
 
     // A failed wake that the warning about the sender has covered still explains what follows.
@@ -72,6 +91,8 @@ fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool
             let plug_is_off = same_host && cause.code == PlugOff;
             stops_everything || host_is_down || plug_is_off
         }
+        // No host becomes ready without a quorum.
+        NotReady => cause.code == NoQuorum && !cause.accepted,
         NoSender => same_host && matches!(cause.code, NotSent | WakeFailing),
         GuestWaits => {
             let is_same_stop =

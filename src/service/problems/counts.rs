@@ -13,6 +13,7 @@ use spot_model::{HostName, Vmid};
 use spot_planner::ledger::{LastUse, Ledger};
 use spot_planner::status::{DoorState, DoorView, Status};
 
+use super::power_cuts::PowerCutWatch;
 use super::reboot_loops::RebootLoops;
 
 const LOST_A_DAY: Duration = Duration::from_hours(1);
@@ -30,6 +31,7 @@ pub(super) struct SymptomCounts {
     /// When each door began its last wakes that nobody used.
     unused_wakes: BTreeMap<String, Vec<Timestamp>>,
     pub reboot_loops: RebootLoops,
+    pub power_cut: PowerCutWatch,
     #[serde(skip)]
     lost_today: BTreeMap<HostName, LostTime>,
     #[serde(skip)]
@@ -70,6 +72,7 @@ impl SymptomCounts {
             idle_guest_days: self.idle_guest_days.clone(),
             unused_wakes: self.unused_wakes.clone(),
             reboot_loops: self.reboot_loops.clone(),
+            power_cut: self.power_cut,
             ..SymptomCounts::default()
         }
     }

@@ -12,8 +12,8 @@ use spot_planner::reasons::Facts;
 use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
 use spot_policy::{GuestRule, Policy};
 
-use super::host_of;
 use super::symptoms::{is_kept_on_by_policy, is_ready};
+use super::{TrackedProblem, host_of};
 
 /// A count or a single event stays on the list for this long after it last occurred.
 const EVENT_RETENTION: Duration = Duration::from_hours(7 * 24);
@@ -60,11 +60,11 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
 /// How a problem ends that a complete observation no longer shows; `None` while it stays.
 pub(super) fn ending(
     proof: Proof,
-    problem: &Problem,
-    last_found: Timestamp,
+    tracked: &TrackedProblem,
     status: &Status,
     stopped: &[GuestView],
 ) -> Option<Ending> {
+    let TrackedProblem { problem, last_found, .. } = tracked;
     let host = host_of(problem, status);
     let vmid = if is_about_guest_of_door(proof, problem) {
         let Some(door) = door_of(problem, status) else { return Some(Ending::Dropped) };
@@ -91,11 +91,10 @@ pub(super) fn ending(
 
     let is_removed =
         (problem.host.is_some() && host.is_none()) || (vmid.is_some() && guest.is_none());
-    let was_never_raised = problem.raised.is_none();
-    let Verdict { is_solved, is_dropped } = verdict(proof, problem, guest, last_found, status);
+    let Verdict { is_solved, is_dropped } = verdict(proof, problem, guest, *last_found, status);
     if is_solved {
         Some(Ending::Solved)
-    } else if is_dropped || is_removed || was_never_raised {
+    } else if is_dropped || is_removed || !tracked.is_reported() {
         Some(Ending::Dropped)
     } else {
         None

@@ -63,3 +63,11 @@ fn the_fault_of_a_broken_guest_lasts_through_each_try() {
     let recovery = statuses[first..].iter().find(|status| fault(status).is_none());
     assert_eq!(recovery.map(|status| status.at), None);
 }
+
+#[test]
+fn the_failed_wake_of_a_lost_host_stays_listed_although_it_is_not_sent() {
+    let statuses = statuses("a-lease-ends-between-two-tries-of-a-wake");
+    let problems = &statuses.last().expect("there are turns").problems;
+    let failed_wake = problems.iter().find(|problem| problem.code == BlockCode::WakeFailing);
+    assert!(failed_wake.is_some_and(|problem| problem.raised.is_none()), "{problems:?}");
+}

@@ -19,4 +19,6 @@ ends: Mon 21:15
 expect:
   - { from: "Mon 20:05", on: [host2] }
   - { warned: [no_quorum] }
-  - { warned: [host_lost, wake_failing], of: [host3] }
+  - { warned: [host_lost], of: [host3] }
+  - { at: "Mon 20:13", shown: [wake_failing], of: [host3] }
+  - { from: "Mon 20:05", at_most: { notices: 0 } }

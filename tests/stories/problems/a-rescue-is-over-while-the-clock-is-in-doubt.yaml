@@ -1,4 +1,4 @@
-# host2 stays down after a power cut, and no time server is reached. host3 brings the quorum back, and the owner hears so.
+# host2 loses its power while no time server is reached. host3 brings the quorum back, and the owner hears so.
 home: stock
 policy:
   timezone: Europe/Berlin
@@ -8,11 +8,9 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
 begins: Tue 02:30
 events:
-  - { at: "Tue 03:00", cut: host1 }
-  - { at: "Tue 03:00", cut: host2 }
-  - { at: "Tue 03:00", spot_loses_power: 42m }
+  - { at: "Tue 03:00", spot_loses_power: 35m }
   - { at: "Tue 03:30", clock_state: unsynchronised }
-  - { at: "Tue 03:40", mains_back: host1 }
+  - { at: "Tue 03:40", cut: host2 }
 ends: Tue 04:15
 expect:
   - { from: "Tue 03:40", warned: [rescue], of: [host3] }

@@ -1,4 +1,4 @@
-# After a power cut, host2 does not start by itself. The owner is told of the power cut once, and spot wakes host2.
+# After a power cut, host2 does not start by itself. spot wakes it, so the owner gets a remark and no alarm.
 home: stock
 hosts: [{ name: host1, starts_with_power: true }, { name: host2, boot_seconds: 150 }, { name: host3, starts_with_power: true }]
 policy:
@@ -18,5 +18,5 @@ events:
   - { at: "Tue 03:40", mains_back: host3 }
 ends: Tue 04:10
 expect:
-  - { from: "Tue 03:40", warned: [host_lost], of: [host2], over: [host2] }
+  - { from: "Tue 03:40", at_most: { notices: 0 } }
   - { at: "Tue 04:05", on: [host2], running: [103] }

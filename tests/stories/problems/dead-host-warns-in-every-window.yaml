@@ -1,4 +1,4 @@
-# A host is dead, and the owner has been told of the loss and of the failed wake. Its guests are not reported on top of
+# A host is dead, and the owner has been told of the loss. Its guests and failed wakes are not reported on top of
 # that, declared over when the window closes, and reported again in the next one.
 home: stock
 hosts:

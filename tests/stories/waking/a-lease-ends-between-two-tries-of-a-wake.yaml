@@ -17,4 +17,6 @@ events:
 ends: Mon 09:30
 expect:
   - { at: "Mon 08:19", running: [201] }
-  - { warned: [wake_failing], of: [host2] }
+  - { warned: [host_lost], of: [host2] }
+  - { at: "Mon 08:33", shown: [wake_failing], of: [host2] }
+  - { at_most: { notices: 1 } }

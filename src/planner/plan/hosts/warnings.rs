@@ -147,8 +147,6 @@ fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocke
         blocked!(MACHINES, "host_missing", host)
     } else if ctx.seen.standalone.is_some() {
         blocked!("host_missing/standalone", host)
-    } else if was_lost_in_power_cut(ctx, host) {
-        blocked!("host_missing", host).part(&Blocked::POWER_CUT)
     } else {
         blocked!("host_missing", host)
     })
@@ -254,10 +252,6 @@ fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePaus
         blocked!("shut_by_hand", host, ends)
     };
     block.until(pause.until)
-}
-
-fn was_lost_in_power_cut(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    ctx.ledger.host(host).off.is_some_and(|off| ctx.ledger.power_back >= Some(off.at))
 }
 
 /// The blocks for the signals of a host that cannot be read. If all of them fell silent just as

@@ -1,0 +1,170 @@
+//! Which hosts are expected back, and until when.
+//!
+//! The problems that the absence of such a host causes are raised only if it is not back in time.
+//! So is a loss of quorum that its return will end. The times follow from the journal alone, so
+//! neither a further wake nor a restart of the service begins them anew.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_messages::BlockCode;
+use spot_messages::problems::REBOOT_GRACE;
+use spot_model::{Here, HostName};
+use spot_planner::detect::LOST_AFTER;
+use spot_planner::ledger::{AttemptKind, CountQDevice, HostRecord, Ledger, Presence};
+use spot_planner::reasons::{Facts, outage};
+use spot_planner::status::Problem;
+
+#[derive(Default)]
+pub(super) struct ExpectedHosts {
+    /// The time by which each such host should be back.
+    back_by: BTreeMap<HostName, Timestamp>,
+    /// The time by which they should have restored the quorum, if the cluster can wait for that.
+    quorum_back_by: Option<Timestamp>,
+}
+
+impl ExpectedHosts {
+    pub(super) fn find(facts: &Facts<'_>, here: &Here) -> ExpectedHosts {
+        let times = |back_by: &dyn Fn(&HostName) -> Option<Timestamp>| -> BTreeMap<_, _> {
+            facts
+                .ledger
+                .hosts
+                .keys()
+                .filter_map(|host| Some((host.clone(), back_by(host)?)))
+                .filter(|(_, by)| facts.now < *by)
+                .collect()
+        };
+        let after_reboot = |host: &HostName| {
+            after_planned_reboot(facts, here, host).or_else(|| after_possible_reboot(facts, host))
+        };
+
+        let back_by = times(&|host| after_power_cut(facts, host).max(after_reboot(host)));
+        if back_by.is_empty() {
+            return ExpectedHosts::default();
+        }
+
+        if !has_ha_guests_elsewhere(facts, &back_by) {
+            let can_wait = restore_quorum(facts, &back_by);
+            let quorum_back_by = back_by.values().max().copied().filter(|_| can_wait);
+            ExpectedHosts { back_by, quorum_back_by }
+        } else if facts.seen.quorate == Some(false) {
+            // The alarm about the quorum cannot wait, and must name the lost hosts.
+            ExpectedHosts { back_by: times(&after_reboot), quorum_back_by: None }
+        } else {
+            ExpectedHosts { back_by, quorum_back_by: None }
+        }
+    }
+
+    pub(super) fn back_by(&self, host: &HostName) -> Option<Timestamp> {
+        self.back_by.get(host).copied()
+    }
+
+    /// The time before which `problem` is not raised, if an expected host explains it.
+    pub(super) fn explains_until(&self, problem: &Problem) -> Option<Timestamp> {
+        use BlockCode::*;
+        match problem.code {
+            NoQuorum | Rescue | RescueImpossible | RescueReported => self.quorum_back_by,
+            HostLost | HostNotReady | LowAbsent | Outside | WakeFailing => {
+                self.back_by(problem.host.as_ref()?)
+            }
+            Unseen => self.back_by.values().max().copied(),
+            _ => None,
+        }
+    }
+}
+
+/// Whether any host is missing that `spot` has not powered off.
+pub(super) fn may_apply(ledger: &Ledger) -> bool {
+    let is_missing = |record: &HostRecord| {
+        record.off.is_some_and(|off| off.is_unwanted() || off.is_manual())
+            || failed_wake(record).is_some()
+    };
+    ledger.hosts.values().any(is_missing) || ledger.unseen_since().is_some()
+}
+
+/// When the power returned, if a known power cut has taken down a host that was `lost` at that time.
+///
+/// The journal dates the end of an outage anew with each important host that boots, so the first
+/// boot since the loss counts.
+pub(super) fn power_returned(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
+    let reports = [facts.ledger.power_back, outage::mains_reported_back(facts)];
+    let reported = reports.into_iter().flatten().filter(|back| lost <= *back).min()?;
+
+    let boots = facts.ledger.hosts.values().filter_map(|record| record.booted);
+    let first_boot = boots.chain(facts.seen.own_boot).filter(|booted| lost < *booted).min();
+    Some(first_boot.map_or(reported, |booted| booted.min(reported)))
+}
+
+/// When a host went down that nobody meant to be off. That is known until its next boot is
+/// explained.
+pub(super) fn lost_at(record: &HostRecord) -> Option<Timestamp> {
+    record.off.filter(|off| off.is_unwanted()).map(|off| off.at)
+}
+
+/// When the last wake of a host failed, if it is still missing.
+fn failed_wake(record: &HostRecord) -> Option<Timestamp> {
+    record.failure(AttemptKind::Wake).filter(|_| !record.member).map(|failure| failure.at)
+}
+
+/// After a power cut, each host that it took down has its `boot_within`.
+fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    // While no host responds, none is recorded as lost.
+    let is_silent = record.member && facts.ledger.unseen_since().is_some();
+    let returned = match lost_at(record) {
+        Some(lost) => power_returned(facts, lost)?,
+        None if is_silent => facts.ledger.power_back.filter(|back| record.booted < Some(*back))?,
+        // The power cut may have interrupted a wake, and left the host too little time.
+        None => facts.ledger.power_back.filter(|back| Some(*back) <= failed_wake(record))?,
+    };
+
+    // A return in the future shows that the clock was set back, which must not prolong the wait.
+    if facts.now < returned || outage::is_on_battery(facts, host) {
+        return None;
+    }
+    let boot_within = facts.policy.host(host).map(|settings| settings.boot_within);
+    Some(returned + boot_within.unwrap_or_else(|| facts.reboots_within(host)))
+}
+
+/// A drained host that was shut down in order is probably rebooting, and has its `boot_within`. So
+/// has the host that `spot` runs on, where the service starts before the host has rejoined the
+/// cluster.
+fn after_planned_reboot(facts: &Facts<'_>, here: &Here, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    let off = record.off.filter(|off| off.is_manual())?;
+
+    let is_own_host = matches!(here, Here::Host(own) if own == host);
+    let restarted = facts.ledger.started.filter(|started| is_own_host && off.at <= *started);
+    let left = record.drained().map(|_| off.gone.unwrap_or(off.at));
+    Some(restarted.or(left)? + facts.policy.host(host)?.boot_within)
+}
+
+/// Without a cluster, a reboot looks like a crash. The time for it counts from the last response.
+fn after_possible_reboot(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    if facts.seen.standalone.is_none() || record.presence() != Presence::Lost {
+        return None;
+    }
+    Some(record.since? - LOST_AFTER + REBOOT_GRACE)
+}
+
+/// Whether a host that is not `expected` has HA guests. Without quorum, the watchdog resets it after
+/// a minute.
+fn has_ha_guests_elsewhere(facts: &Facts<'_>, expected: &BTreeMap<HostName, Timestamp>) -> bool {
+    facts
+        .seen
+        .guests
+        .values()
+        .filter(|guest| !expected.contains_key(&guest.host))
+        .any(|guest| guest.ha.as_deref().is_some_and(|state| state != "ignored"))
+}
+
+/// Whether the members have a quorum together with the `expected` hosts.
+fn restore_quorum(facts: &Facts<'_>, expected: &BTreeMap<HostName, Timestamp>) -> bool {
+    let mut members = facts.seen.members();
+    members.extend(expected.keys().cloned());
+    facts
+        .ledger
+        .vote_count(&members, CountQDevice::IfVoting)
+        .is_some_and(|count| count.present >= count.needed)
+}

@@ -1,0 +1,85 @@
+//! What the loss of a host means for the owner: whether a power cut explains it, and for which
+//! reasons the host is missed.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_model::HostName;
+use spot_planner::ledger::Presence;
+use spot_planner::plan::Plan;
+use spot_planner::reasons::{Facts, Urgency};
+use spot_planner::status::Severity;
+
+use super::expected::{lost_at, power_returned};
+use crate::alerts::Alert;
+
+pub(super) struct Loss {
+    is_by_power_cut: bool,
+    /// Whether the host is still wanted for a reason that it had at the loss.
+    is_missed: bool,
+    /// Whether it has got a further reason since.
+    pub has_later_reason: bool,
+    is_frozen: bool,
+}
+
+/// The hosts that are lost now.
+pub(super) fn find(facts: &Facts<'_>, plan: &Plan) -> BTreeMap<HostName, Loss> {
+    facts
+        .ledger
+        .hosts
+        .keys()
+        .filter_map(|host| Some((host.clone(), Loss::of(facts, plan, host)?)))
+        .collect()
+}
+
+impl Loss {
+    fn of(facts: &Facts<'_>, plan: &Plan, host: &HostName) -> Option<Loss> {
+        let record = facts.ledger.host(host);
+        let lost = lost_at(record).filter(|_| record.presence() == Presence::Lost)?;
+        let returned = power_returned(facts, lost);
+
+        // A window that opens during a power cut belongs to the reasons at the loss.
+        let noticed = record.since.max(returned)?;
+        let desired = plan.desired.get(host);
+        let reasons = || desired.into_iter().flat_map(|desired| &desired.reasons);
+        let has_earlier_reason = reasons().any(|reason| !reason.began_after(noticed));
+
+        // A host that must always be on, or is needed for its vote, is woken without a break. Its
+        // next window causes no further wake, so only a person's request is news.
+        let is_woken_anyway = reasons().any(|reason| reason.source.urgency() == Urgency::Vital);
+        let has_later_reason = reasons()
+            .filter(|reason| !is_woken_anyway || reason.commanded())
+            .any(|reason| reason.began_after(noticed));
+
+        Some(Loss {
+            is_by_power_cut: returned.is_some(),
+            // `spot` cannot tell what a host is needed for that is frozen or in no policy.
+            is_missed: has_earlier_reason || desired.is_none() || record.is_frozen(),
+            has_later_reason,
+            is_frozen: record.is_frozen(),
+        })
+    }
+
+    /// Names a power cut in the `alert` about this loss of `host`, which may be expected `back_by`
+    /// some time. If nobody misses the host, that is only worth a remark.
+    pub(super) fn explain(&self, alert: &mut Alert, host: &HostName, back_by: Option<Timestamp>) {
+        if !self.is_by_power_cut {
+            return;
+        }
+
+        alert.sentence = match back_by {
+            Some(by) => {
+                format!("{host} is not back yet after a power cut; spot waits until {by:.0}")
+            }
+            None => format!("there was a power cut, and {host} has not come back on"),
+        };
+        if !self.is_frozen {
+            let remedy =
+                format!("spot tries to wake {host} if it is needed; if it stays off, switch it on");
+            alert.remedy = remedy.into();
+        }
+        if !self.is_missed {
+            alert.severity = Severity::Remark;
+        }
+    }
+}

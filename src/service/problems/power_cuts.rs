@@ -1,0 +1,103 @@
+//! Follows a power cut until its hosts are back, for the one remark about it.
+//!
+//! If a host stays off, the problem `host_lost` names the power cut instead.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::BlockCode;
+use spot_model::HostName;
+use spot_planner::ledger::Presence;
+use spot_planner::plan::Plan;
+use spot_planner::reasons::{Facts, outage};
+use spot_planner::status::Status;
+
+use super::expected::{lost_at, power_returned};
+use crate::alerts::is_news;
+
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct PowerCutWatch {
+    /// When a host was last lost. Whether that was a power cut shows only when the power is back.
+    last_loss: Option<Timestamp>,
+    stage: Stage,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Stage {
+    /// The last loss needs no remark: it was no power cut, or has been reported as a problem.
+    #[default]
+    Closed,
+    AwaitingHosts,
+    Recovered {
+        power_back: Timestamp,
+        at: Timestamp,
+    },
+}
+
+impl PowerCutWatch {
+    /// Follows one turn, whose `status` has its problems already.
+    pub(super) fn follow(&mut self, facts: &Facts<'_>, plan: &Plan, status: &Status) {
+        let last_loss = facts.ledger.hosts.values().filter_map(lost_at).max();
+        if last_loss > self.last_loss {
+            *self = PowerCutWatch { last_loss, stage: Stage::AwaitingHosts };
+        }
+
+        if let Some(lost) = self.last_loss.filter(|_| self.is_open()) {
+            self.stage = stage_after(lost, facts, plan, status);
+        }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.stage == Stage::AwaitingHosts
+    }
+
+    /// Marks the hosts that are on, for as long as the recovery from a power cut is news.
+    pub(super) fn write_into(&self, status: &mut Status) {
+        if let Stage::Recovered { power_back, at } = self.stage
+            && is_news(at, status)
+        {
+            for host in status.hosts.iter_mut().filter(|host| !host.state.is_down()) {
+                host.power_back = Some(power_back);
+            }
+        }
+    }
+}
+
+/// How far the hosts have come since one of them was `lost`.
+fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status) -> Stage {
+    let reports: Vec<(&HostName, Timestamp)> = status
+        .problems
+        .iter()
+        .filter(|problem| problem.code == BlockCode::HostLost)
+        .filter_map(|problem| problem.host.as_ref().zip(problem.raised))
+        .collect();
+    if reports.iter().any(|(_, raised)| lost <= *raised) {
+        return Stage::Closed;
+    }
+
+    let awaits_a_host = facts.ledger.hosts.iter().any(|(host, record)| {
+        // A host that its UPS has shut down counts as off, and returns only if it is needed.
+        let stays_off = record.presence() == Presence::Off
+            && plan.desired.get(host).is_none_or(|desired| !desired.wanted());
+        let is_reported = reports.iter().any(|(reported, _)| *reported == host);
+        lost_at(record).is_some() && !stays_off && !is_reported
+    });
+    if awaits_a_host || !status.is_complete() || status.quorate != Some(true) {
+        return Stage::AwaitingHosts;
+    }
+
+    let is_on_battery = || facts.ledger.hosts.keys().any(|host| outage::is_on_battery(facts, host));
+    match power_returned(facts, lost) {
+        Some(_) if may_have_rebooted(facts, lost) => Stage::Closed,
+        Some(power_back) => Stage::Recovered { power_back, at: status.at },
+        None if is_on_battery() => Stage::AwaitingHosts,
+        None => Stage::Closed,
+    }
+}
+
+/// Whether a standalone host that was `lost` at that time is the only sign of a power cut. Its
+/// ordinary reboot looks the same.
+fn may_have_rebooted(facts: &Facts<'_>, lost: Timestamp) -> bool {
+    let other_sign = facts.seen.own_boot.max(outage::mains_reported_back(facts));
+    facts.seen.standalone.is_some() && other_sign < Some(lost)
+}
