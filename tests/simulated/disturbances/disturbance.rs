@@ -58,15 +58,7 @@ impl Disturbance {
     pub fn place(kind: Kind, phase: Phase, home: &Home, undisturbed: &Run, rng: &mut Rng) -> Self {
         let (host, period) =
             rng.choice(phase.periods(home, undisturbed)).expect("the day has this phase");
-
-        // Two of three come at a decision point, where races are.
-        let start = if rng.u8(..3) == 0 {
-            within(period, rng)
-        } else {
-            let points = decision_points(&period, home, undisturbed);
-            let point = rng.choice(points).expect("a period has two ends");
-            within(point - kind.lasts()..(point + JUST_AFTER).min(period.end), rng)
-        };
+        let start = moment_in(period, kind.lasts(), home, undisturbed, rng);
 
         let period = start..start + kind.lasts();
         let length = format!("{}s", kind.lasts().as_secs());
@@ -88,6 +80,23 @@ impl Disturbance {
         };
         Disturbance { kind, period, events }
     }
+}
+
+/// A moment for a disturbance in `period`. Two of three are at a decision point, where races are, or
+/// up to `lead` before it.
+pub fn moment_in(
+    period: Period,
+    lead: Duration,
+    home: &Home,
+    run: &Run,
+    rng: &mut Rng,
+) -> Duration {
+    if rng.u8(..3) == 0 {
+        return within(period, rng);
+    }
+
+    let point = rng.choice(decision_points(&period, home, run)).expect("a period has two ends");
+    within(point - lead..(point + JUST_AFTER).min(period.end), rng)
 }
 
 /// The ends of `period`, and the moments in it at which `spot` or a person did something.

@@ -16,6 +16,10 @@ pub struct Home {
     is_replicated: bool,
     pub backup_lasts: &'static str,
     pub uses: Vec<Use>,
+    /// Whether `spot` runs on a machine of its own, and not on host1.
+    pub spot_is_outside: bool,
+    /// Whether host2 and host3 boot when the power returns. host1 always does.
+    pub starts_with_power: [bool; 2],
 }
 
 impl Home {
@@ -25,7 +29,14 @@ impl Home {
         let backup_lasts = ["4m", "20m", "60m"][rng.usize(..3)];
         let uses =
             (0..days).flat_map(|day| uses_of(day, FilmEnd::of(seed, day), &mut rng)).collect();
-        Home { nights: days, is_replicated: seed.is_multiple_of(2), backup_lasts, uses }
+        Home {
+            nights: days,
+            is_replicated: seed.is_multiple_of(2),
+            backup_lasts,
+            uses,
+            spot_is_outside: false,
+            starts_with_power: [false; 2],
+        }
     }
 
     /// The text of a story with these further events. It ends in the window after the last night.
@@ -34,6 +45,12 @@ impl Home {
         let mut story = yaml(&read("tests/simulated/disturbances/home.yaml"));
         story["policy"] = policy_of_readme();
         story["backups"][0]["lasts"] = self.backup_lasts.into();
+        for (index, starts) in self.starts_with_power.into_iter().enumerate() {
+            story["hosts"][index + 1]["starts_with_power"] = starts.into();
+        }
+        if self.spot_is_outside {
+            story["settings"] = json!({ "here": "outside" });
+        }
         let times = parse(&story.to_string()).times;
 
         // Guests that run at the first start get 24 hours, so host2 sleeps once before its window.

@@ -3,6 +3,8 @@
 home: stock
 hosts:
   - { name: host1, votes: 3 }
+  - { name: host2 }
+  - { name: host3 }
 storages:
   - { name: local-zfs, kind: zfspool, shared: false }
 guests:

@@ -12,7 +12,7 @@ use crate::run::Run;
 
 /// A disturbance shifts the polls, so a guest may be stopped this much earlier.
 const EARLIER_AT_MOST: Duration = Duration::from_mins(1);
-const FAILED_BACKUP_CODES: [&str; 2] = ["backup_failed", "backup_lost"];
+pub const FAILED_BACKUP_CODES: [&str; 2] = ["backup_failed", "backup_lost"];
 
 /// The findings of a run in which nothing goes wrong. Only the first start may warn, of the host
 /// that it finds on.
@@ -33,7 +33,7 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
     findings
 }
 
-fn warning(at: Duration, alert: &Alert, run: &Run) -> String {
+pub fn warning(at: Duration, alert: &Alert, run: &Run) -> String {
     format!("warning {}, {}: {}", alert.key.topic.code(), run.times.shown(at), alert.sentence)
 }
 
@@ -48,6 +48,29 @@ fn lost_backup(day: u64, run: &Run) -> Option<String> {
     let lost = run.lost_backups(day);
     let due = run.times.shown(run.backup_period(day).start);
     (!lost.is_empty()).then(|| format!("lost backup, {due}: {lost:?}"))
+}
+
+/// How hosts and guests differ `at` that time between the runs `with` and `without` a disturbance.
+pub fn other_state(at: Duration, with: &Run, without: &Run) -> Option<String> {
+    let [state, usual] =
+        [with, without].map(|run| run.state_at(at)).map(|row| (&row.hosts, &row.guests));
+    let when = with.times.shown(at);
+    (state != usual).then(|| format!("other state, {when}: {state:?} instead of {usual:?}"))
+}
+
+/// The warnings that only the run `with` a disturbance has, and when they were sent.
+pub fn additional_warnings<'a>(with: &'a Run, without: &Run) -> Vec<(Duration, &'a Alert)> {
+    let mut usual = without.recording.warnings.clone();
+
+    let mut additional = Vec::new();
+    for (at, alert) in &with.recording.warnings {
+        if let Some(index) = usual.iter().position(|(_, usual)| usual.key == alert.key) {
+            usual.remove(index);
+        } else {
+            additional.push((*at, alert));
+        }
+    }
+    additional
 }
 
 /// The same day with and without a disturbance. What is wrong in both is not reported here.
@@ -68,8 +91,10 @@ impl Comparison<'_> {
         let served = home.uses.iter().filter(|used| interruption(used, without).is_none());
         findings.extend(served.filter_map(|used| interruption(used, with)));
         findings.extend(with.guests().filter_map(|guest| self.additional_stops(guest)));
-        findings.extend(checkpoints(with.nights).into_iter().filter_map(|at| self.other_state(at)));
-        findings.extend(self.additional_warnings());
+        findings.extend(
+            checkpoints(with.nights).into_iter().filter_map(|at| other_state(at, with, without)),
+        );
+        findings.extend(self.unexplained_warnings());
         findings.extend(self.lost_backup());
         findings
     }
@@ -95,28 +120,15 @@ impl Comparison<'_> {
         findings
     }
 
-    fn other_state(&self, at: Duration) -> Option<String> {
-        let [state, usual] = [self.with, self.without]
-            .map(|run| run.state_at(at))
-            .map(|row| (&row.hosts, &row.guests));
-        let when = self.with.times.shown(at);
-        (state != usual).then(|| format!("other state, {when}: {state:?} instead of {usual:?}"))
-    }
-
-    fn additional_warnings(&self) -> Vec<String> {
-        let mut usual = self.without.recording.warnings.clone();
-
-        let mut findings = Vec::new();
-        for (at, alert) in &self.with.recording.warnings {
-            if let Some(index) = usual.iter().position(|(_, usual)| usual.key == alert.key) {
-                usual.remove(index);
-            } else if !self.disturbance.kind.explains(alert.key.topic.code())
-                && !self.reports_hit_backup(alert)
-            {
-                findings.push(warning(*at, alert, self.with));
-            }
-        }
-        findings
+    fn unexplained_warnings(&self) -> Vec<String> {
+        additional_warnings(self.with, self.without)
+            .into_iter()
+            .filter(|(_, alert)| {
+                !self.disturbance.kind.explains(alert.key.topic.code())
+                    && !self.reports_hit_backup(alert)
+            })
+            .map(|(at, alert)| warning(at, alert, self.with))
+            .collect()
     }
 
     /// Whether `alert` reports that the backup failed, and the disturbance hit it.

@@ -1,10 +1,12 @@
-//! The README's home runs for a month without harm or a warning, and a harmless disturbance does
-//! not change its day (docs/contributing/testing.md).
+//! The README's home runs for a month without harm or a warning, a harmless disturbance does not
+//! change its day, and a failure causes one true alarm or none (docs/contributing/testing.md).
 //!
 //! `tests/run disturbances` passes its options on as `SPOT_DISTURBANCES_FROM` and `_SEEDS`. A case
 //! that fails leaves its story and its log in `target/tmp/disturbances`.
 
+mod alarms;
 mod disturbance;
+mod failure;
 mod home;
 mod judge;
 mod life;
@@ -15,7 +17,9 @@ mod run;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use alarms::{Aftermath, DEAD_HOST_REPORTED_WITHIN};
 use disturbance::{Disturbance, Kind};
+use failure::{Failure, FailureKind, HOSTS};
 use fastrand::Rng;
 use home::Home;
 use judge::Comparison;
@@ -62,7 +66,8 @@ fn month(seed: u64) -> Trial {
     })
 }
 
-/// The day of a seed without a disturbance, and then with each kind in each phase.
+/// The day of a seed without a disturbance, and then with each kind in each phase, and with each
+/// failure.
 fn disturbed_days(seed: u64) -> Vec<Trial> {
     let day = Arc::new(Day { home: Home::generate(seed, 1), undisturbed: OnceLock::new() });
     let name = format!("day-{seed}/undisturbed");
@@ -72,10 +77,10 @@ fn disturbed_days(seed: u64) -> Vec<Trial> {
     })];
 
     let has_late_film = FilmEnd::of(seed, 0) != FilmEnd::InWindow;
+    let phases =
+        Phase::ALL.into_iter().filter(|phase| has_late_film || *phase != Phase::KeptOnByUse);
     let mut rng = Rng::with_seed(seed);
-    for phase in
-        Phase::ALL.into_iter().filter(|phase| has_late_film || *phase != Phase::KeptOnByUse)
-    {
+    for phase in phases.clone() {
         for kind in Kind::ALL {
             let name = format!("day-{seed}/{phase:?}/{kind:?}");
             let (day, mut rng) = (day.clone(), rng.fork());
@@ -85,6 +90,18 @@ fn disturbed_days(seed: u64) -> Vec<Trial> {
                 day.check(&name, &placed)
             }));
         }
+    }
+
+    let of_one_host = [FailureKind::DeadAfterPowerCut, FailureKind::Hang, FailureKind::Reboot]
+        .into_iter()
+        .flat_map(|kind| HOSTS.map(|(host, _)| kind(host)));
+    for kind in phases.map(FailureKind::PowerCut).chain(of_one_host) {
+        let name = format!("day-{seed}/{}", kind.name());
+        let (day, mut rng) = (day.clone(), rng.fork());
+        trials.push(Trial::test(name.clone(), move || {
+            let placed = Failure::place(kind, &day.home, day.undisturbed(), &mut rng);
+            day.check_failure(&name, &placed)
+        }));
     }
     trials
 }
@@ -123,6 +140,19 @@ impl Day {
         let with = &Run::of(&self.home, events, ALWAYS);
         let without = &Run::of(&home, &[], ALWAYS);
         report(name, &Comparison { with, without, ..comparison })
+    }
+
+    fn check_failure(&self, name: &str, failure: &Failure) -> Result<(), Failed> {
+        let Failure { home, period, awaited_from, events, .. } = failure;
+        let with = &Run::of(home, events, period.start..*awaited_from + DEAD_HOST_REPORTED_WITHIN);
+        let without = self.undisturbed();
+
+        let mut findings = Aftermath { failure, with, without }.findings();
+        if !findings.is_empty() {
+            without.save(&format!("{name}-without"));
+            findings.push(format!("The failure began {}.", with.times.shown(period.start)));
+        }
+        verdict(name, with, &findings)
     }
 }
 

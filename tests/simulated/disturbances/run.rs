@@ -9,7 +9,9 @@ use std::time::Duration;
 use spot_model::{HostName, Vmid};
 use spot_sim::Phase;
 use spot_sim::guests::GuestRunState;
-use spot_story::{Recording, StoryCalendar, TruthRow, block_on_local, judge, record_beside};
+use spot_story::{
+    LogLine, Recording, StoryCalendar, TruthRow, block_on_local, judge, record_beside,
+};
 use spot_testkit::{files, sample};
 
 use crate::home::{Home, parse};
@@ -101,6 +103,11 @@ impl Run {
     pub fn lost_backups(&self, day: u64) -> Vec<Vmid> {
         let saved: BTreeSet<Vmid> = self.backups(day).map(|(_, guest)| guest).collect();
         self.guests().filter(|guest| !saved.contains(guest)).collect()
+    }
+
+    /// The sentences of all notifications, each after its severity or `(over)`.
+    pub fn notifications(&self) -> impl Iterator<Item = &LogLine> {
+        self.recording.lines.iter().filter(|line| line.who == "notification")
     }
 
     /// Whether `spot up` was refused in this period.
