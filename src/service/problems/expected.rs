@@ -25,34 +25,27 @@ pub(super) struct ExpectedHosts {
 
 impl ExpectedHosts {
     pub(super) fn find(facts: &Facts<'_>, here: &Here) -> ExpectedHosts {
-        let times = |back_by: &dyn Fn(&HostName) -> Option<Timestamp>| -> BTreeMap<_, _> {
-            facts
-                .ledger
-                .hosts
-                .keys()
-                .filter_map(|host| Some((host.clone(), back_by(host)?)))
-                .filter(|(_, by)| facts.now < *by)
-                .collect()
-        };
-        let after_reboot = |host: &HostName| {
-            after_planned_reboot(facts, here, host).or_else(|| after_possible_reboot(facts, host))
-        };
+        let back_by: BTreeMap<HostName, Timestamp> = facts
+            .ledger
+            .hosts
+            .keys()
+            .filter_map(|host| {
+                let after_reboot = after_planned_reboot(facts, here, host)
+                    .or_else(|| after_possible_reboot(facts, host));
+                Some((host.clone(), after_power_cut(facts, host).max(after_reboot)?))
+            })
+            .filter(|(_, by)| facts.now < *by)
+            .collect();
 
-        let back_by = times(&|host| after_power_cut(facts, host).max(after_reboot(host)));
-        if back_by.is_empty() {
+        // The alarm about the quorum cannot wait then, and must name the missing hosts.
+        let risks_reset = has_ha_guests_elsewhere(facts, &back_by);
+        if back_by.is_empty() || (risks_reset && facts.seen.quorate == Some(false)) {
             return ExpectedHosts::default();
         }
 
-        if !has_ha_guests_elsewhere(facts, &back_by) {
-            let can_wait = restore_quorum(facts, &back_by);
-            let quorum_back_by = back_by.values().max().copied().filter(|_| can_wait);
-            ExpectedHosts { back_by, quorum_back_by }
-        } else if facts.seen.quorate == Some(false) {
-            // The alarm about the quorum cannot wait, and must name the lost hosts.
-            ExpectedHosts { back_by: times(&after_reboot), quorum_back_by: None }
-        } else {
-            ExpectedHosts { back_by, quorum_back_by: None }
-        }
+        let can_wait = !risks_reset && restore_quorum(facts, &back_by);
+        let quorum_back_by = if can_wait { back_by.values().max().copied() } else { None };
+        ExpectedHosts { back_by, quorum_back_by }
     }
 
     pub(super) fn back_by(&self, host: &HostName) -> Option<Timestamp> {
