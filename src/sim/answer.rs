@@ -18,6 +18,7 @@ mod host_services;
 mod migration;
 mod node;
 mod past;
+mod replication;
 mod report;
 mod tasks;
 mod users;

@@ -120,6 +120,10 @@ pub struct HostFile {
     /// From membership to an API that answers (recorded: 7 to 14).
     #[serde(default = "default_api")]
     pub api_seconds: u32,
+    /// From an API that answers to `startall`, which the host's first report follows (recorded: up
+    /// to 30).
+    #[serde(default = "default_startall")]
+    pub startall_seconds: u32,
     /// From the shutdown request to power-off, without guests.
     #[serde(default = "default_shutdown")]
     pub shutdown_seconds: u32,
@@ -355,7 +359,10 @@ pub struct GuestFile {
     /// Hosts that have a replica of its local disks.
     #[serde(default)]
     pub replicated_to: BTreeSet<HostName>,
-    /// The error with which every further run of its replication fails.
+    /// How long the replication takes with which a migration to one of those hosts begins.
+    #[serde(default)]
+    pub replication_seconds: u32,
+    /// What ZFS prints when every further run of its replication fails, also in a migration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replication_error: Option<String>,
     /// The hosts on which it starts, for a cause that no configuration shows; all by default.
@@ -549,6 +556,10 @@ fn default_boot() -> u32 {
 
 fn default_api() -> u32 {
     10
+}
+
+fn default_startall() -> u32 {
+    2
 }
 
 fn default_shutdown() -> u32 {

@@ -32,6 +32,7 @@
 //!     vzdump: { mode: snapshot }   # /etc/vzdump.conf; also `script` and `storage`
 //!     boot_seconds: 75             # from power to membership
 //!     api_seconds: 10              # from membership to an API that answers
+//!     startall_seconds: 2          # from then to the start of its guests
 //!     shutdown_seconds: 40         # from the request to power off, without guests
 //!     report_seconds: 8            # what GET /nodes/host3/report takes
 //!     state: off                   # or on
@@ -111,6 +112,7 @@ mod pci;
 pub mod power;
 pub mod qemu;
 pub mod random_faults;
+mod replication;
 pub mod rhythm;
 pub mod rights;
 pub mod script;

@@ -33,10 +33,8 @@ const DAEMONS_STOP: Duration = Duration::from_secs(6);
 const HA_AGENT_STOPS: Duration = Duration::from_secs(2);
 /// The network is up this long before corosync joins; until then connections are refused.
 const REFUSES_BEFORE_JOINING: Duration = Duration::from_secs(4);
-/// From the first API answer to the start of the guests.
-const GUESTS_START_AFTER_API: Duration = Duration::from_secs(2);
-/// From the first API answer to the first report of pvestatd.
-const FIRST_REPORT_AFTER_API: Duration = Duration::from_secs(7);
+/// From the start of the guests to the first report of pvestatd.
+const FIRST_REPORT_AFTER_STARTALL: Duration = Duration::from_secs(5);
 /// From the start of the kernel until corosync joins, at most.
 const SYSTEM_STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// The interval of pvestatd.
@@ -139,6 +137,7 @@ pub struct Host {
     pub(crate) cores: u32,
     pub(crate) boot_takes: Duration,
     pub(crate) api_takes: Duration,
+    pub(crate) startall_after: Duration,
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
     /// The SecureOn password that a wake-up packet must end with.
@@ -250,6 +249,7 @@ impl Host {
             cores: file.cores,
             boot_takes: seconds(file.boot_seconds),
             api_takes: seconds(file.api_seconds),
+            startall_after: seconds(file.startall_seconds),
             shutdown_takes: seconds(file.shutdown_seconds),
             report_takes: seconds(file.report_seconds),
             password: password.map(|mac| mac.0),
@@ -588,8 +588,9 @@ impl World {
                 self.host_mut(name).phase = Phase::Up;
                 self.log_event(name.as_str(), "its API answers");
                 self.flapping.new_reason();
-                queue_step(self, GUESTS_START_AFTER_API, PowerStep::StartGuests);
-                queue_step(self, FIRST_REPORT_AFTER_API, PowerStep::Report);
+                let startall = self.hosts[name].startall_after;
+                queue_step(self, startall, PowerStep::StartGuests);
+                queue_step(self, startall + FIRST_REPORT_AFTER_STARTALL, PowerStep::Report);
             }
             PowerStep::StartGuests if !self.quorate(name) => {
                 queue_step(self, Duration::from_secs(1), PowerStep::StartGuests);

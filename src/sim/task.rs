@@ -187,6 +187,8 @@ pub(crate) enum InjectedFailure {
 pub(crate) enum Step {
     /// The task locks the guest and begins its main work.
     Lock,
+    /// The replication with which a migration begins has ended.
+    Replicated,
     /// The guest changes hosts.
     Switch,
     /// startall starts this guest.
@@ -492,6 +494,7 @@ impl World {
 
         match step {
             Step::Lock => self.lock_step(id),
+            Step::Replicated => self.end_replication_of_migration(id),
             Step::Switch => self.switch_hosts(id),
             Step::StartOne(guest) => {
                 self.start_guest_as(&host, guest, &Caller::root());
@@ -580,7 +583,7 @@ impl World {
         };
 
         match action {
-            TaskAction::Migrate { local_bytes, restart, bytes_per_second, .. } => {
+            TaskAction::Migrate { to, local_bytes, restart, bytes_per_second, .. } => {
                 let link = bytes_per_second.map_or(link, |limit| limit.min(link));
                 guest.lock = Some("migrate".into());
                 let live = guest.run != GuestRunState::Stopped && !restart;
@@ -591,13 +594,21 @@ impl World {
 
                 let memory = if live { guest.memory_mib << 20 } else { 0 };
                 let copying = Duration::from_millis((memory + local_bytes) * 1_000 / link);
-                let before = if live { migration::OTHER_SIDE_STARTS } else { SHORT * 3 };
+                let replicating = guest
+                    .replicated_to
+                    .contains(&to)
+                    .then(|| Duration::from_secs(guest.replication_seconds.into()));
+                let starting = if live { migration::OTHER_SIDE_STARTS } else { SHORT * 3 };
+                let before = replicating.unwrap_or_default() + starting;
                 let since = self.now + before;
                 let bytes = memory + local_bytes;
                 if let Some(task) = self.tasks.get_mut(&id) {
                     task.copies = Some(MigrationCopy { since, bytes, bytes_per_second: link });
                 }
 
+                if let Some(takes) = replicating {
+                    self.queue_task_step(id, takes, Step::Replicated);
+                }
                 self.queue_task_step(id, before + copying, Step::Switch);
             }
             TaskAction::Hibernate => {

@@ -9,10 +9,11 @@ use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
 use spot_model::{GuestKind, HostName};
 
-use super::host_services::ReplicationDetail;
 use super::tasks::TaskEntry;
 use super::versions::HOST_IN_HA;
-use super::{Answer, ApiRefusal, RequestContext, ResponseData, ceph, ha, host_services};
+use super::{
+    Answer, ApiRefusal, RequestContext, ResponseData, ceph, ha, replication,
+};
 use crate::guests::Guest;
 use crate::power::{Host, Phase};
 use crate::task::{Caller, Task};
@@ -54,11 +55,7 @@ pub(super) fn route(context: &mut RequestContext, method: &str, subpath: &[&str]
         ("GET", ["config", "join"]) => audited(context, &["node"], join),
         ("GET", ["options"]) => Ok(options(context).into()),
         ("GET", ["backup"]) => audited(context, &[], |context| context.world.backup_jobs()),
-        ("GET", ["replication"]) => {
-            context.check_parameters(&[], &[])?;
-            let jobs = host_services::replications(context, ReplicationDetail::Config, |_| true);
-            Ok(Value::Array(jobs).into())
-        }
+        ("GET", ["replication"]) => replication::configured(context),
         ("GET", ["ceph", what @ ("flags" | "status")]) => {
             context.require_privilege("/", "Sys.Audit")?;
             context.check_parameters(&[], &[])?;

@@ -1,16 +1,11 @@
-//! Storages as configured, pools and replication.
-//!
-//! Replication was not recorded: its answers follow PVE's source (`pve-manager`,
-//! `pve-guest-common`), including the answers of a host without it.
+//! Storages as configured, pools, PCI mappings and the defaults of backups.
 
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
-use spot_model::GuestKind;
 
 use super::cluster::GuestEntry;
 use super::{Answer, RequestContext, failed};
-use crate::guests::Guest;
 
 /// `GET /storage`: the storages that the token may see.
 pub(super) fn storages(context: &RequestContext) -> Answer {
@@ -66,78 +61,6 @@ pub(super) fn pool(context: &RequestContext, pool: &str) -> Answer {
         return Err(failed(format!("pool '{pool}' does not exist")));
     }
     Ok(json!({ "members": members }).into())
-}
-
-/// How much of a replication job is listed.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ReplicationDetail {
-    /// The cluster's list has only the configuration.
-    Config,
-    /// A host's list also has the state of each job.
-    WithState,
-}
-
-/// The replication jobs of the guests that `is_wanted` accepts, one for each target host.
-pub(super) fn replications(
-    context: &RequestContext,
-    detail: ReplicationDetail,
-    is_wanted: impl Fn(&Guest) -> bool,
-) -> Vec<Value> {
-    let world = &context.world;
-    let seen = |guest: &&Guest| {
-        context.has_privilege(&format!("/vms/{}", guest.vmid), "VM.Audit") && is_wanted(guest)
-    };
-
-    let mut jobs = Vec::new();
-    for guest in world.guests().filter(seen) {
-        let running = world.replicating.get(&guest.vmid);
-        let new_target = running.filter(|to| !guest.replicated_to.contains(*to));
-        for (number, target) in guest.replicated_to.iter().chain(new_target).enumerate() {
-            let vmid = guest.vmid;
-            let target_node = &world.hosts[target].node;
-            let mut job = json!({
-                "id": format!("{vmid}-{number}"), "guest": vmid.0, "jobnum": number,
-                "type": "local", "target": target_node, "source": world.hosts[&guest.host].node,
-                "schedule": "*/15",
-            });
-            if detail == ReplicationDetail::WithState {
-                let synced = guest.replicated_to.contains(target);
-                job["vmtype"] = json!(if guest.kind == GuestKind::Vm { "qemu" } else { "lxc" });
-                job["last_sync"] = json!(if synced { world.now().as_second() - 300 } else { 0 });
-                job["last_try"] = json!(world.now().as_second() - 300);
-                job["fail_count"] = json!(0);
-                job["duration"] = json!(2.5);
-                if let Some(error) = replication_error(context, guest, target) {
-                    job["fail_count"] = json!(3);
-                    job["error"] = json!(error);
-                }
-                if running == Some(target) {
-                    job["pid"] = json!(4_000 + vmid.0);
-                }
-            }
-            jobs.push(job);
-        }
-    }
-    jobs
-}
-
-/// The error of a job's last run. That of a sleeping target stays until the first run after its
-/// boot.
-fn replication_error<'a>(
-    context: &RequestContext,
-    guest: &'a Guest,
-    target: &spot_model::HostName,
-) -> Option<&'a str> {
-    const FIRST_RUN_AFTER_SECONDS: u64 = 600;
-
-    let world = &context.world;
-    let was_off = !world.sees(&guest.host, target)
-        || world.hosts[target].uptime_seconds(world.now()) < FIRST_RUN_AFTER_SECONDS;
-    if was_off {
-        Some("command '/usr/bin/ssh -- pvesr prepare-local-job' failed: exit code 255")
-    } else {
-        guest.replication_error.as_deref()
-    }
 }
 
 /// PVE leaves out the mappings that the token may not see.

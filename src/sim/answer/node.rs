@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 use spot_model::{GuestKind, HostName, Mac};
 
-use super::host_services::ReplicationDetail;
 use super::{
     Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, ceph, failed, guest,
-    host_services, past, report, tasks, versions,
+    host_services, past, replication, report, tasks, versions,
 };
 use crate::guests::{Guest, GuestRunState};
 use crate::power::{Host, RequestedBy};
@@ -177,7 +176,10 @@ pub(super) fn route(
         ("GET", ["vzdump", "defaults"]) => forwarded(context, node, &["storage"], |context| {
             host_services::backup_defaults(context)
         }),
-        ("GET", ["replication"]) => forwarded(context, node, &["guest"], replications),
+        ("GET", ["replication"]) => forwarded(context, node, &["guest"], replication::states),
+        ("GET", ["replication", id, "log"]) => {
+            forwarded(context, node, &["start", "limit"], |context| replication::log(context, id))
+        }
         ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "pool" | "cmd-safety")]) => {
             ceph(context, node, what)
         }
@@ -222,16 +224,6 @@ fn machine_types(context: &mut RequestContext) -> Answer {
         .map(|qemu| json!({ "id": qemu.machine(), "type": "i440fx", "version": qemu }))
         .collect();
     Ok(machines.into())
-}
-
-fn replications(context: &mut RequestContext) -> Answer {
-    let wanted = context.number("guest")?;
-    let is_on_host = |guest: &Guest| {
-        let is_wanted = wanted.is_none_or(|vmid| vmid == u64::from(guest.vmid.0));
-        guest.host == context.executing_host && is_wanted
-    };
-    Ok(Value::Array(host_services::replications(context, ReplicationDetail::WithState, is_on_host))
-        .into())
 }
 
 fn ceph(context: RequestContext, node: &str, what: &str) -> Answer {

@@ -10,6 +10,7 @@ use super::{
     Caller, EXIT_OK, InjectedFailure, MigrationCopy, SHORT, Step, Task, TaskAction, TaskId,
 };
 use crate::guests::{Guest, GuestRunState, HaRequested};
+use crate::replication::FailedRun;
 use crate::world::World;
 
 /// A migration locks its guest this long after the request (recorded).
@@ -52,6 +53,12 @@ impl Arrival {
 }
 
 impl Task {
+    /// Whether it is a migration to `target` that has locked its guest, and copies no memory yet.
+    pub(crate) fn prepares_migration_to(&self, target: &HostName, now: Timestamp) -> bool {
+        matches!(&self.action, TaskAction::Migrate { to, .. } if to == target)
+            && self.copies.is_some_and(|copy| now < copy.since)
+    }
+
     /// The progress line of a migration. PVE writes one each second; only the newest is computed.
     pub(crate) fn progress(&self, now: Timestamp) -> Option<String> {
         if !self.running() {
@@ -204,6 +211,30 @@ impl World {
         if responds {
             self.queue_task_step(id, shutdown_takes, Step::LateOff);
         }
+    }
+
+    /// Writes the run of the guest's replication job into the log of its migration, which aborts if
+    /// that run has failed.
+    pub(super) fn end_replication_of_migration(&mut self, id: TaskId) {
+        let task = &self.tasks[&id];
+        let TaskAction::Migrate { to, .. } = &task.action else { return };
+        let Some(guest) = task.guest.and_then(|vmid| self.guests.get(&vmid)) else { return };
+        let Some(job) = self.replication_jobs(guest).find(|job| job.target == to) else { return };
+
+        let failure = job.failed_transfer(self);
+        for line in job.log(failure.as_ref()) {
+            self.add_to_task_log_with_time(id, &line);
+        }
+
+        let Some(FailedRun { error, .. }) = failure else { return };
+        for line in [
+            format!("ERROR: {error}"),
+            "aborting phase 1 - cleanup resources".to_owned(),
+            format!("ERROR: migration aborted (duration 00:00:09): {error}"),
+        ] {
+            self.add_to_task_log_with_time(id, &line);
+        }
+        self.abort_task(id, "migration aborted");
     }
 
     /// Moves the config to the target's folder, and with it the guest to that host.
