@@ -583,15 +583,28 @@ impl Client {
         }
     }
 
-    /// The last lines of a task's log. PVE counts lines from the start, so the length is read
-    /// first.
+    /// The last lines of a task's log.
     pub async fn task_log_end(
         &self,
         to: &HostName,
         node: &str,
         upid: &str,
     ) -> Result<Vec<String>, ReadError> {
-        let path = format!("/nodes/{node}/tasks/{upid}/log");
+        self.log_end(to, format!("/nodes/{node}/tasks/{upid}/log")).await
+    }
+
+    /// The last lines of the log of a replication job's last run.
+    pub async fn replication_log_end(
+        &self,
+        to: &HostName,
+        node: &str,
+        job: &str,
+    ) -> Result<Vec<String>, ReadError> {
+        self.log_end(to, format!("/nodes/{node}/replication/{job}/log")).await
+    }
+
+    /// PVE counts the lines of a log from its start, so its length is read first.
+    async fn log_end(&self, to: &HostName, path: String) -> Result<Vec<String>, ReadError> {
         let first = [("limit", "1")];
         let total =
             self.get(to, path.clone(), &first, READ_LIMIT, wire::task_log).await?.total_lines;

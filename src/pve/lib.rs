@@ -27,6 +27,7 @@ mod dated;
 mod endpoints;
 mod equipment;
 pub mod evidence;
+mod failed_commands;
 mod firewall;
 mod guest_config;
 mod history;

@@ -318,13 +318,22 @@ impl Survey {
         Ok(self.list(to, "/cluster/replication").await?.iter().map(job).collect())
     }
 
-    /// The replication jobs of the guests on one node, with their failures.
+    /// The replication jobs of the guests on one node, with their failures. The cause of each is
+    /// taken from the job's log, if that can be read.
     pub async fn replications_of(
         &self,
         to: &HostName,
         node: &str,
     ) -> SurveyResult<Vec<SurveyedJob>> {
-        Ok(self.list(to, &format!("/nodes/{node}/replication")).await?.iter().map(job).collect())
+        let entries = self.list(to, &format!("/nodes/{node}/replication")).await?;
+        let mut jobs: Vec<_> = entries.iter().map(job).collect();
+
+        for SurveyedJob { id, failure, .. } in &mut jobs {
+            let Some(failure) = failure else { continue };
+            let log = self.client.replication_log_end(to, node, id).await.unwrap_or_default();
+            failure.error = crate::failed_commands::explained(&failure.error, &log);
+        }
+        Ok(jobs)
     }
 
     /// Hardware addresses of a guest's network cards.

@@ -10,6 +10,7 @@ use spot_model::{
 };
 
 use super::Endpoints;
+use super::failed_commands::explained;
 use super::wire::{TaskEntry, tasks};
 
 /// The relevant parts of `UPID:node:pid:pstart:starttime:type:id:user:`.
@@ -251,7 +252,7 @@ const REASON_CHARACTERS: usize = 240;
 /// Why a task failed, from the last lines of its log. The first error is the cause; later ones come
 /// from the cleanup.
 pub fn reason(lines: &[String]) -> Option<String> {
-    lines.iter().find_map(|line| {
+    lines.iter().enumerate().find_map(|(index, line)| {
         let (before, error) = line.split_once("ERROR: ")?;
         // `TASK ERROR: …` only repeats the task's exit status.
         if before.ends_with("TASK ") {
@@ -263,7 +264,14 @@ pub fn reason(lines: &[String]) -> Option<String> {
             Some(rest) => rest.split_once("): ").map(|(_, reason)| reason)?,
             None => error,
         };
-        let short: String = error.trim().chars().take(REASON_CHARACTERS).collect();
+
+        let earlier = &lines[..index];
+        let mut reason = explained(error.trim(), earlier);
+        if earlier.iter().any(|line| line.contains("end replication job with error")) {
+            reason.insert_str(0, "its replication failed: ");
+        }
+
+        let short: String = reason.chars().take(REASON_CHARACTERS).collect();
         (!short.is_empty()).then_some(short)
     })
 }

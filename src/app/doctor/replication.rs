@@ -120,6 +120,6 @@ fn lasting_failure(
             "the replication job {id} keeps failing although {source} and {target} are on, so a \
              migration will probably fail too: {error}"
         ),
-        remedy: format!("`pvesr run --id {id} --verbose` on {source} shows the cause"),
+        remedy: format!("remove that cause; `pvesr run --id {id} --verbose` on {source} tries again and prints the whole log"),
     })
 }

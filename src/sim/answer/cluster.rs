@@ -11,9 +11,7 @@ use spot_model::{GuestKind, HostName};
 
 use super::tasks::TaskEntry;
 use super::versions::HOST_IN_HA;
-use super::{
-    Answer, ApiRefusal, RequestContext, ResponseData, ceph, ha, replication,
-};
+use super::{Answer, ApiRefusal, RequestContext, ResponseData, ceph, ha, replication};
 use crate::guests::Guest;
 use crate::power::{Host, Phase};
 use crate::task::{Caller, Task};
