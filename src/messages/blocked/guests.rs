@@ -52,7 +52,12 @@ pub(super) const ROWS: &[Row] = &[
     (
         "guest_waits/harmed",
         "the move of guest {guest} to {to} failed: {why}",
-        "spot tries once more from {at} on; if you have removed the cause: {command}",
+        "spot does not try that move again before {at}; if you have removed the cause: {command}",
+    ),
+    (
+        "guest_waits/interrupted",
+        "the move of guest {guest} failed{because}, so spot leaves it alone for {pause}",
+        "after that, its rule decides whether it moves to another host, stops or stays",
     ),
     (
         "guest_waits/harmed_twice",

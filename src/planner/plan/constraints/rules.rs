@@ -129,6 +129,13 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
+
+        // After a move that did harm, the guest's rule may have it shut down instead.
+        let harms = &ctx.ledger.guest(guest).harms;
+        if harms.values().any(|harm| harm.at >= failed.at && !harm.is_of_live_state()) {
+            return blocked!("guest_waits/interrupted", guest, because, pause).host(host);
+        }
+
         let why = format!(
             "its last request failed{times}{because}; spot retries after {pause} at the earliest"
         );
