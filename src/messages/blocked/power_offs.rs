@@ -69,6 +69,11 @@ pub(super) const ROWS: &[Row] = &[
         "wait until it has finished, or set `inhibit: {replication: false}` for {host}",
     ),
     (
+        "replication_running/migration",
+        "guest {guest} is being migrated from {from} to {to}",
+        "wait until the migration has finished",
+    ),
+    (
         "task_running",
         "a task runs on {host}: {task}",
         "wait until it has finished, or set `inhibit: {tasks: false}` for {host}",

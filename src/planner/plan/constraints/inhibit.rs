@@ -10,6 +10,7 @@ pub(in crate::plan) mod answers;
 pub(in crate::plan) mod backups;
 pub(in crate::plan) mod ceph;
 mod ha;
+mod replication;
 pub(super) mod served;
 pub(super) mod tasks;
 #[cfg(test)]
@@ -19,19 +20,19 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about};
 use spot_model::upkeep::ScanKind;
-use spot_model::{Answer, HostName, ObservedCeph, ObservedReplication, Question};
+use spot_model::{Answer, HostName, ObservedCeph, Question};
 use spot_policy::{HostSettings, Inhibitor};
 
 use self::answers::{Subject, has_pending_hook, judge_answer, shows_absence};
 use self::backups::{no_backup, no_backup_soon};
 use self::ha::ha_allows_power_off;
+use self::replication::no_replication;
 use self::served::served_verdicts;
 use self::tasks::{no_foreign_task, no_machine_task};
 use super::affinity::is_following_partner;
-use super::replication::poll_during_replication;
 use super::rules::locked;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Blocker, PlanResult, blocked, outage};
+use crate::reasons::{Blocker, PlanResult, blocked, outage};
 
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
@@ -183,34 +184,6 @@ fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResul
         let busy = matches!(answer, Answer::Check(true));
         if busy { blocked!("busy_while", host, check).lasting() } else { Ok(()) }
     })
-}
-
-fn no_replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let subject = Subject { host, what: "the replication", code: BlockCode::ReplicationRunning };
-    judge_answer(ctx, Question::Replications, &subject, |answer| {
-        let Answer::Replications(replications) = answer else { return Ok(()) };
-        let running = replications
-            .jobs
-            .iter()
-            .find(|job| job.running && (job.from == *host || job.to == *host));
-        let Some(ObservedReplication { guest, from, to, .. }) = running else { return Ok(()) };
-
-        poll_during_replication(ctx);
-        let blocked = blocked!("replication_running", host, guest = *guest, from, to);
-        Blocked { guest: None, ..blocked }.lasting()
-    })?;
-
-    let Some(Answer::Replications(replications)) = ctx.seen.last_answer(&Question::Replications)
-    else {
-        return Ok(());
-    };
-    for (other, why) in &replications.unread {
-        // A host that is starting or shutting down replicates nothing.
-        if ctx.seen.is_member(other) && !ctx.state(other).in_transition() {
-            return subject.unreadable(why);
-        }
-    }
-    Ok(())
 }
 
 /// Blocks while ZFS scrubs, resilvers or reshapes a pool of `host`, up to a time limit.

@@ -108,7 +108,7 @@ fn inhibitor_codes(more: &str, seen: &Observation, phase: DrainPhase) -> Option<
     let settings = policy.host(&host).unwrap();
 
     let objections = inhibitors(&ctx, &host, settings, phase);
-    let blocked: Vec<&Blocked> = objections.iter().filter_map(Blocker::blocked).collect();
+    let blocked: Vec<_> = objections.iter().filter_map(Blocker::blocked).collect();
     assert!(blocked.iter().all(|block| !block.remedy.is_empty()), "{blocked:?}");
     let codes = blocked.iter().map(|block| block.code.to_string()).collect();
     (objections.is_empty() || !blocked.is_empty()).then_some(codes)
