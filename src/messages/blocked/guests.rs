@@ -45,6 +45,11 @@ pub(super) const ROWS: &[Row] = &[
         "spot tries again; remove the cause, or move or start guest {guest} yourself",
     ),
     (
+        "guest_waits/replicating",
+        "PVE is replicating its disks",
+        "wait until the replication has finished",
+    ),
+    (
         "guest_waits/down",
         "guest {guest} should run on {host}, but does not{cause}",
         "`spot why {guest}` shows what it waits for; you can also start guest {guest} yourself",

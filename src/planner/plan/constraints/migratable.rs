@@ -282,7 +282,7 @@ fn target_allows(
     if facts.replicating {
         ctx.ask_for_configuration(vmid);
         poll_during_replication(ctx);
-        return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
+        return blocked!("guest_waits/replicating").temporary();
     }
 
     storages_allow(ctx.seen, guest, facts, target)?;

@@ -76,6 +76,12 @@ pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Displ
     blocked!("guest_waits", guest, why).host(host)
 }
 
+/// The same for a `cause` that may have a remedy of its own.
+pub fn guest_waits_for(guest: Vmid, host: &HostName, cause: &Blocked) -> Blocked {
+    let block = guest_waits_block(guest, host, &cause.sentence);
+    if cause.remedy.is_empty() { block } else { block.remedy(cause.remedy.clone()) }
+}
+
 /// Blocks for now if the guest has this `lock`. Nobody is advised to remove the lock of a backup that
 /// is running. A stopped VM counts as locked until PVE has reported the end of its backup.
 pub fn unlocked(ctx: &PlanContext<'_>, guest: Guest<'_>, lock: Option<&str>) -> PlanResult {

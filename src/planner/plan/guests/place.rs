@@ -22,7 +22,7 @@ use crate::plan::constraints::inhibit::backups::move_misses_no_backup;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use crate::plan::constraints::restart::use_allows_move;
-use crate::plan::constraints::rules::{asked_since, backoff, guest_waits_block};
+use crate::plan::constraints::rules::{asked_since, backoff, guest_waits_block, guest_waits_for};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
     Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, is_room_uncertain,
@@ -472,7 +472,8 @@ fn plan_migration(
         // The move is wanted, but waits for an answer or for the guests ahead of it.
         Err(Blocker::AwaitingData) => StageOutput::moving(purpose, because, vec![]),
         Err(Blocker::Intrinsic(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
-        Err(Blocker::Temporary(why) | Blocker::Lasting(why)) => {
+        Err(Blocker::Temporary(why)) => StageOutput::blocked(guest_waits_for(vmid, &target, &why)),
+        Err(Blocker::Lasting(why)) => {
             StageOutput::blocked(guest_waits_block(vmid, &target, why.sentence))
         }
     }
