@@ -153,6 +153,11 @@ pub const ROWS: &[Row] = &[
     ("hosts_up", "{host} is not up", "[spot up {host}]"),
     ("hosts_up/leaving", "{host} is shutting down", "spot continues when it is off"),
     (
+        "hosts_up/unreported",
+        "spot waits for the first report of {host} since its last shutdown",
+        "that takes about half a minute after a boot",
+    ),
+    (
         "may_stop_guest",
         "no rule lets spot interrupt guest {vmid}",
         "set `restart: true` or another `otherwise:` in the rule of guest {vmid}",

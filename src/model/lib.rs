@@ -613,6 +613,19 @@ impl Observation {
         shutting_down(&self.tasks, host, up_since, now)
     }
 
+    /// Whether `host` may count as shutting down only because PVE has no report of it from its
+    /// present boot: it shows no uptime, or still that of the boot before.
+    pub fn awaits_first_report(&self, host: &HostName) -> bool {
+        let has_no_uptime = self.hosts.get(host).is_some_and(|seen| seen.uptime_seconds.is_none());
+        let booted_by_own_answer = self.readiness(host, None).and_then(|(asked, readiness)| {
+            asked.checked_sub(Duration::from_secs(readiness.uptime_seconds)).ok()
+        });
+        let has_booted_since = booted_by_own_answer
+            .is_some_and(|booted| !shutting_down(&self.tasks, host, Some(booted), self.at.civil));
+
+        self.is_shutting_down(host) && (has_no_uptime || has_booted_since)
+    }
+
     /// The names of the shared storages that can hold the disks of guests.
     pub fn shared_disk_storages(&self) -> BTreeSet<&str> {
         self.storages

@@ -76,6 +76,9 @@ pub(crate) fn hosts_up(input: &ClauseInput<'_>) -> ClauseResult {
         if !input.seen.is_member(host) {
             return refuse!("hosts_up", host);
         }
+        if !stopping.contains(host) && input.seen.awaits_first_report(host) {
+            return refuse!("hosts_up/unreported", host);
+        }
         if stopping.contains(host) || input.seen.is_shutting_down(host) {
             return refuse!("hosts_up/leaving", host);
         }
