@@ -73,11 +73,6 @@ impl ClauseInput<'_> {
         self.request.hosts()[0]
     }
 
-    /// PVE's name of a host.
-    fn node<'h>(&'h self, host: &'h HostName) -> &'h str {
-        self.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str())
-    }
-
     fn guest(&self) -> Option<&ObservedGuest> {
         self.request.guest().and_then(|guest| self.seen.guests.get(&guest))
     }

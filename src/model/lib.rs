@@ -640,6 +640,11 @@ impl Observation {
         self.guests.values().filter_map(|guest| guest.ha.as_deref()).any(|state| state != "ignored")
     }
 
+    /// PVE's name of `host`, which its commands need. The policy may use another one.
+    pub fn node<'a>(&'a self, host: &'a HostName) -> &'a str {
+        self.hosts.get(host).map_or(host.as_str(), |observed| &observed.node)
+    }
+
     /// Whether `host` is a machine beside the cluster.
     pub fn is_machine(&self, host: &HostName) -> bool {
         self.machines.contains_key(host)

@@ -158,6 +158,7 @@ fn mixed_cpu_vendors(policy: &Policy, seen: &Observation) -> Option<PolicyWarnin
     let (first, maker) = makers.next()?;
     let (other, other_maker) = makers.find(|(_, candidate)| *candidate != maker)?;
 
+    let node = seen.node(&other);
     Some(PolicyWarning {
         about: WarningSubject::Host(other.clone()),
         sentence: format!(
@@ -165,7 +166,7 @@ fn mixed_cpu_vendors(policy: &Policy, seen: &Observation) -> Option<PolicyWarnin
              may crash a VM"
         ),
         remedy: format!(
-            "try it with a VM you can spare: `qm migrate VMID {other} --online`; if it \
+            "try it with a VM you can spare: `qm migrate VMID {node} --online`; if it \
                  crashes, give VMs the lowest type that both have (`x86-64-v2-AES`), or their \
                  rules `otherwise: shutdown`"
         ),

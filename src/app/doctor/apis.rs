@@ -330,7 +330,7 @@ async fn check_version(doctor: &DoctorContext<'_>, host: &HostName, findings: &m
     } else if major_minor.0 >= OLDEST_MAJOR {
         results.warning(
             format!("{host} runs PVE {version}; spot is made for 8.4 and later"),
-            format!("ssh root@{host} 'apt update && apt full-upgrade'"),
+            format!("ssh root@{} 'apt update && apt full-upgrade'", doctor.seen.node(host)),
         );
     } else {
         results.fault(
@@ -361,7 +361,7 @@ async fn check_clock(
                 let apart = format!("{} {way}", about(Duration::from_secs(apart.unsigned_abs())));
                 results.warning(
                     format!("the clock of {host} is {apart} this machine's"),
-                    format!("ssh root@{host} chronyc makestep"),
+                    format!("ssh root@{node} chronyc makestep"),
                 )
             }
         }
@@ -385,7 +385,7 @@ async fn check_time_service(
                 Some(daemon) => results.good(format!("{daemon} synchronises the clock of {host}")),
                 None => results.warning(
                     format!("no known service synchronises the clock of {host}"),
-                    format!("ssh root@{host} 'apt install chrony'"),
+                    format!("ssh root@{node} 'apt install chrony'"),
                 ),
             }
         }

@@ -33,7 +33,7 @@ pub(super) fn quorum(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) 
                     findings.start("evidence", format!("GET /nodes/{node}/report of {host}"));
                 results.fault(
                     format!("{host} does not report its votes, so nothing is powered off: {why}"),
-                    format!("ssh root@{host} pvecm status"),
+                    format!("ssh root@{node} pvecm status"),
                 );
             }
         }

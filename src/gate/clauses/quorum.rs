@@ -161,7 +161,7 @@ fn vote_problem(
     evidence: &BTreeMap<HostName, &Evidence>,
     about: OpenQuestion,
 ) -> Option<VoteProblem> {
-    let node = |host: &HostName| input.node(host).to_owned();
+    let node = |host: &HostName| input.seen.node(host).to_owned();
     recognise(evidence, &node).into_iter().find(|problem| problem.about() == about)
 }
 
@@ -316,7 +316,7 @@ fn remedy_for_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> Text {
         return format!(
             "{host} vanished, and stands against the QDevice's votes until it has been up once and \
              was shut down in order, or `pvecm delnode {}` removed it; or {wake}",
-            input.node(host)
+            input.seen.node(host)
         )
         .into();
     }
@@ -329,7 +329,7 @@ fn remedy_for_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> Text {
         // A host in HA maintenance is up, but its votes count as gone.
         Some(host) => format!(
             "`ha-manager crm-command node-maintenance disable {}` lets {host} count again; or {wake}",
-            input.node(host)
+            input.seen.node(host)
         ).into(),
         None => wake.into(),
     }
@@ -374,7 +374,7 @@ fn server_lost(
     }
 
     stops.iter().any(|host| {
-        let node = input.node(host);
+        let node = input.seen.node(host);
         evidence.values().any(|view| {
             let Some(server) = view.conf.device.as_ref().and_then(|device| device.server.as_ref())
             else {

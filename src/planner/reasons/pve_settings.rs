@@ -11,8 +11,7 @@ const PROPOSED_DELAY_SECONDS: u32 = 60;
 
 /// Leaves a storage enabled only on the host of the guest that serves it.
 pub fn restrict_storage(seen: &Observation, storage: &str, host: &HostName) -> String {
-    let node = seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str());
-    format!("pvesm set {storage} --nodes {node}")
+    format!("pvesm set {storage} --nodes {}", seen.node(host))
 }
 
 /// A change of one guest's "Start at boot" and start order.

@@ -166,17 +166,22 @@ fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> PlanResult<&'a HaStatus> {
 }
 
 /// Whether the HA manager would leave a guest on `target`.
-fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> PlanResult {
+fn ha_leaves_it_there(
+    ctx: &PlanContext<'_>,
+    status: &HaStatus,
+    guest: Guest<'_>,
+    target: &HostName,
+) -> PlanResult {
     if let Some(mode) = status.disarmed_mode() {
         return blocked!("obstacle/disarmed", mode).guest(guest.vmid).intrinsic();
     }
     status
         .moved_back_by_ha(guest.kind, guest.vmid, target)
-        .map_or(Ok(()), |back| moved_back_obstacle(guest.vmid, &back).intrinsic())
+        .map_or(Ok(()), |back| moved_back_obstacle(ctx.seen, guest.vmid, &back).intrinsic())
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
-fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
+fn moved_back_obstacle(seen: &Observation, vmid: Vmid, back: &HaMoveBack) -> Blocked {
     let name = &back.place.name;
     let not_to = &back.not_to;
     if let Some(word) = &back.place.unknown {
@@ -185,12 +190,13 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
 
     let by_group = back.place.by_group;
     let by = if by_group { "group" } else { "rule" };
+    let node = seen.node(not_to);
     let mend = match back.to {
         Some(_) if by_group => phrase!(CAUSES, "remedy/group_failback", name),
         Some(_) => phrase!(CAUSES, "remedy/failback", vmid),
-        None if by_group => phrase!(CAUSES, "remedy/group_nodes", not_to, name),
-        None if back.place.avoids => phrase!(CAUSES, "remedy/rule_avoids", not_to, name),
-        None => phrase!(CAUSES, "remedy/rule_nodes", not_to, name),
+        None if by_group => phrase!(CAUSES, "remedy/group_nodes", not_to = node, name),
+        None if back.place.avoids => phrase!(CAUSES, "remedy/rule_avoids", not_to = node, name),
+        None => phrase!(CAUSES, "remedy/rule_nodes", not_to = node, name),
     };
 
     let obstacle = match &back.to {
@@ -228,7 +234,7 @@ pub fn may_go(
     }
 
     let status = ha_manager_status(ctx)?;
-    ha_leaves_it_there(status, guest, target)?;
+    ha_leaves_it_there(ctx, status, guest, target)?;
     target_allows(ctx, guest, how, target)?;
     ha_sees_target(status, target)
 }
@@ -331,7 +337,8 @@ pub fn may_arrive(
     {
         return Err(Blocker::temporary(format!(
             "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} \
-             {target} --online`)"
+             {} --online`)",
+            ctx.seen.node(target)
         )));
     }
     Ok(())

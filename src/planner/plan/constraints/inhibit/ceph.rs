@@ -138,7 +138,7 @@ fn absent_hosts<'a>(
 }
 
 fn missing_flag(seen: &Observation, host: &HostName, ceph: &ObservedCeph) -> Option<Blocked> {
-    let node = seen.hosts.get(host).map_or(host.as_str(), |observed| &observed.node);
+    let node = seen.node(host);
     ceph.misses_noout().then(|| blocked!("ceph/flag", host, node, daemons = list(ceph.osds())))
 }
 
