@@ -52,7 +52,7 @@ pub const ROWS: &[Row] = &[
     (
         "qdevice_still_counted",
         "{by} still counts a QDevice that corosync.conf no longer has",
-        "`corosync-cfgtool -R` on any member, then `systemctl stop corosync-qdevice` on {by} and the others",
+        "`corosync-cfgtool -R` on any member, then `systemctl stop corosync-qdevice` on each. If `pvecm status` still lists `Qdevice (votes 0)`, switch all hosts on; then run `systemctl restart corosync` on one host at a time. With HA, a host may reset itself then; to avoid that, first stop pve-ha-lrm and then pve-ha-crm on all hosts",
     ),
     (
         "qdevice_votes_not_reloaded",
