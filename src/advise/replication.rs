@@ -1,7 +1,8 @@
 //! Does a replication job run while a host that it needs is off?
 //!
-//! PVE reverses a job when its guest migrates to the target. The job of a guest that `spot` moves
-//! therefore needs both hosts for every run, wherever the guest is now.
+//! A job runs on the host that has its guest, and only while that host is on. PVE reverses the job
+//! when its guest migrates to the target. Such a job therefore needs each host between which `spot`
+//! moves the guest, wherever it is now. Any other job needs only its target.
 
 mod schedule;
 
@@ -12,13 +13,15 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::calendar_event::CalendarEvent;
-use spot_model::{HostName, Observation};
+use spot_model::{HostName, Observation, Vmid};
 use spot_planner::plan::reports::immobile_guests::migrates_to;
 use spot_planner::plan::{VoteOutlook, is_on_at, plan_without_journal};
 use spot_policy::Policy;
 use spot_pve::SurveyedJob;
 
 const WEEK: Duration = Duration::from_hours(7 * 24);
+/// How precisely the next boot of a host is searched for.
+const SEARCH_STEP: Duration = Duration::from_mins(15);
 
 /// Compares replication jobs with the hours of the hosts.
 pub struct ReplicationCheck<'a> {
@@ -63,25 +66,25 @@ impl ReplicationCheck<'_> {
         let SurveyedJob { id, schedule, .. } = job;
         let target = job.target(self.seen)?;
         let vmid = job.vmid()?;
-        let source = &self.seen.guests.get(&vmid)?.host;
+        let sources = self.hosts_of_guest(vmid)?;
+        let mut needed = vec![target];
+        if sources.contains(&target) {
+            needed.extend(sources.iter().copied().filter(|host| *host != target));
+        }
 
         let runs = self.runs_of_a_week(schedule)?;
-        let misses_a_run = |host| runs.iter().any(|at| !self.is_on(host, *at));
-        let is_reversed_later = || {
-            plan_without_journal(self.policy, self.seen, |ctx| {
-                ctx.guest(vmid).is_some_and(|guest| migrates_to(ctx, guest, target))
-            })
-        };
-        let (host, cause) = if misses_a_run(target) {
-            (target, String::new())
-        } else if is_reversed_later() && misses_a_run(source) {
-            (source, format!(", because it is reversed when the guest migrates to {target}"))
+        let is_a_source_on = |at| sources.iter().any(|host| self.is_on(host, at));
+        let starts = actual_starts(&runs, is_a_source_on);
+        let host = *needed.iter().find(|host| starts.iter().any(|at| !self.is_on(host, *at)))?;
+        let cause = if host == target {
+            String::new()
         } else {
-            return None;
+            format!(", because it is reversed when the guest migrates to {target}")
         };
 
-        let are_both_on = |at| self.is_on(source, at) && self.is_on(target, at);
-        let fitting = schedule::inside(&runs, self.zone, are_both_on);
+        let would_succeed =
+            |at| is_a_source_on(at) && needed.iter().all(|host| self.is_on(host, at));
+        let fitting = schedule::inside(&runs, self.zone, would_succeed);
         Some(ReplicationConflict {
             job: id.clone(),
             host: host.clone(),
@@ -91,6 +94,18 @@ impl ReplicationCheck<'_> {
             ),
             command: fitting.map(|schedule| format!("pvesr update {id} --schedule '{schedule}'")),
         })
+    }
+
+    /// The host that has a guest now, and those to which `spot` will migrate it.
+    fn hosts_of_guest(&self, vmid: Vmid) -> Option<Vec<&HostName>> {
+        let present = &self.seen.guests.get(&vmid)?.host;
+        let others = self.seen.hosts.keys().filter(|host| *host != present);
+
+        let later: Vec<_> = plan_without_journal(self.policy, self.seen, |ctx| {
+            let guest = ctx.guest(vmid);
+            others.filter(|host| guest.is_some_and(|guest| migrates_to(ctx, guest, host))).collect()
+        });
+        Some([present].into_iter().chain(later).collect())
     }
 
     fn is_on(&self, host: &HostName, at: Timestamp) -> bool {
@@ -109,14 +124,34 @@ impl ReplicationCheck<'_> {
     }
 }
 
+/// When the `runs` of a schedule really start. PVE makes up for those that it has missed with one
+/// run after the next boot. A host without regular hours may be on at any time.
+fn actual_starts(runs: &[Timestamp], is_source_on: impl Fn(Timestamp) -> bool) -> Vec<Timestamp> {
+    let mut starts: Vec<Timestamp> = Vec::new();
+    for &due in runs {
+        if starts.last().is_some_and(|last| due <= *last) {
+            continue;
+        }
+
+        let mut times = std::iter::successors(Some(due), |at| Some(*at + SEARCH_STEP))
+            .take_while(|at| *at < due + WEEK);
+        match times.find(|at| is_source_on(*at)) {
+            Some(start) => starts.push(start),
+            None => return runs.to_vec(),
+        }
+    }
+    starts
+}
+
 #[cfg(test)]
 mod tests {
-    use spot_model::{GuestKind, Moment, ObservedGuest, ObservedHost, RunState, Vmid};
+    use spot_model::{GuestKind, Moment, ObservedGuest, ObservedHost, RunState};
 
     use super::*;
 
     const MOVES: &str = "prefer: [host2, host1]";
     const OFFICE: &str = "{ from: 'Mon-Fri 08:00', for: 10h }";
+    const SUNDAY: &str = "{ from: 'Sun 10:00', for: 3h }";
 
     /// The conflict of a job for a VM on `source`, where host2 is on in `windows`.
     fn conflict(
@@ -125,17 +160,33 @@ mod tests {
         windows: &str,
         schedule: &str,
     ) -> Option<ReplicationConflict> {
+        let target = if source == "host1" { "host2" } else { "host1" };
+        conflict_between([source, target], rule, [windows, SUNDAY], schedule)
+    }
+
+    /// The same with any target, and with the windows of host2 and of host3.
+    fn conflict_between(
+        [source, target]: [&str; 2],
+        rule: &str,
+        [windows2, windows3]: [&str; 2],
+        schedule: &str,
+    ) -> Option<ReplicationConflict> {
         let policy = spot_policy::text::must_read(&format!(
             "
 timezone: Europe/Berlin
-hosts: {{ host1: {{ tier: low }}, host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02' }} }}
+hosts:
+  host1: {{ tier: low }}
+  host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02' }}
+  host3: {{ tier: high, mac: 'a8:a1:59:00:00:03' }}
 guests: [{{ match: {{ vmid: 201 }}, {rule} }}]
-policies: [{{ name: hours, hosts: [host2], run: [{windows}] }}]
+policies:
+  - {{ name: hours2, hosts: [host2], run: [{windows2}] }}
+  - {{ name: hours3, hosts: [host3], run: [{windows3}] }}
 "
         ));
         let civil = "2026-11-23T10:00:00Z".parse().unwrap();
         let mut seen = Observation::blank(Moment { civil, monotonic: Duration::ZERO });
-        for host in ["host1", "host2"] {
+        for host in ["host1", "host2", "host3"] {
             seen.hosts.insert(host.into(), ObservedHost::plain(host, Some(true)));
         }
         let guest = ObservedGuest::plain(GuestKind::Vm, source.into(), RunState::Running);
@@ -145,7 +196,7 @@ policies: [{{ name: hours, hosts: [host2], run: [{windows}] }}]
             id: "201-0".into(),
             schedule: schedule.into(),
             enabled: true,
-            node: Some(if source == "host1" { "host2" } else { "host1" }.into()),
+            node: Some(target.into()),
             guest: Some("201".into()),
             failure: None,
         };
@@ -171,6 +222,30 @@ policies: [{{ name: hours, hosts: [host2], run: [{windows}] }}]
                 assert!(conflict(source, MOVES, windows, expected).is_none(), "{expected}");
             }
         }
+    }
+
+    #[test]
+    fn a_second_replica_is_updated_from_wherever_the_guest_is_then() {
+        for source in ["host1", "host2"] {
+            let conflict =
+                |schedule| conflict_between([source, "host3"], MOVES, [OFFICE, SUNDAY], schedule);
+            let command = conflict("*/15").unwrap().command.unwrap();
+            let proposed = command.split('\'').nth(1).unwrap();
+            assert!(proposed.starts_with("sun ") && conflict(proposed).is_none(), "{command}");
+        }
+    }
+
+    #[test]
+    fn no_run_fails_while_the_host_of_the_guest_is_off_too() {
+        let conflict = |windows3, schedule| {
+            let stays = "prefer: [host2], otherwise: shutdown";
+            conflict_between(["host2", "host3"], stays, [OFFICE, windows3], schedule)
+        };
+        assert!(conflict(OFFICE, "*/15").is_none());
+
+        // The run that was missed at night starts with host2, two hours before host3 is on.
+        let later = "{ from: 'Mon-Fri 10:00', for: 8h }";
+        assert_eq!(conflict(later, "02:30").unwrap().host.as_str(), "host3");
     }
 
     #[test]

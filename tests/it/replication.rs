@@ -35,10 +35,12 @@ fn a_job_that_will_be_reversed_gets_a_schedule_inside_the_hours_of_its_host() {
 
 #[test]
 fn a_job_that_fails_while_both_hosts_are_on_is_reported() {
-    let world = WORLD.replace("disks:", "replication_error: out of space, disks:");
+    let error = "replication_error: 'cannot receive incremental stream: out of space'";
+    let world = WORLD.replace("disks:", &format!("{error}, disks:"));
 
     let (_, out, _) = Home::of(&world, POLICY).spot(&["doctor", "--json"]);
     assert!(out.contains("240-0 keeps failing") && out.contains("out of space"), "{out}");
+    assert!(!out.contains("pipefail"), "{out}");
 }
 
 #[test]
@@ -56,4 +58,20 @@ fn the_error_that_a_sleep_has_left_is_not_reported() {
     let _service = home.service();
     assert_eq!(home.run(&["up", "host2", "--alone"]).0, 0);
     assert_only_the_schedule_is_reported();
+}
+
+#[test]
+fn a_second_replica_needs_only_the_hours_of_its_own_host() {
+    let host3 = "  - { name: host3, mac: 'a8:a1:59:00:00:03' }\nstorages:";
+    let world = WORLD.replace("storages:", host3).replace("[host1]", "[host1, host3]");
+    let host3 = "  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }\nguests:";
+    let standby = "[{ name: standby, hosts: [host3], run: [{ from: 'Sun 10:00', for: 3h }] }, {";
+    let policy = POLICY
+        .replace("guests:", host3)
+        .replace("[{ name: office,", &format!("{standby} name: office,"));
+
+    let (_, out, _) =
+        Home::of(&world.replace("votes: 2", "votes: 3"), &policy).spot(&["doctor", "--json"]);
+    assert!(out.contains("pvesr update 240-1 --schedule 'sun "), "{out}");
+    assert!(!out.contains("a window in which the other host"), "{out}");
 }
