@@ -213,13 +213,16 @@ impl Host {
         self.setup_with_input(answers, Stdio::null())
     }
 
+    fn setup_command(&self, answers: &[&str]) -> Command {
+        let mut command = self.home.command(&["setup", "--pve-folder=pve", "--unit=spot"]);
+        command.env("PATH", format!("{}:/usr/bin:/bin", self.home.path("bin").display()));
+        command.arg("--units-folder=units").args(&self.options).args(answers);
+        command
+    }
+
     fn setup_with_input(&self, answers: &[&str], input: Stdio) -> (i32, String, String) {
         self.home.write("ran", "");
-        let mut command = self.home.command(&["setup", "--pve-folder=pve", "--unit=spot"]);
-        command.stdin(input);
-        command.env("PATH", format!("{}:/usr/bin:/bin", self.home.path("bin").display()));
-        command.arg("--units-folder=units");
-        let (code, said) = run(command.args(&self.options).args(answers));
+        let (code, said) = run(self.setup_command(answers).stdin(input));
 
         let ran = self.text("ran");
         let shown = said.replace('\'', "");
@@ -672,4 +675,42 @@ fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
         assert!(said.contains(words), "{said}");
         assert!(said.contains("The setup waits") && !said.contains("has not passed"), "{said}");
     }
+}
+
+/// A setup that waits for the test wake of host2, which a backup delays.
+fn waiting_for_a_test_wake() -> (Host, Talking) {
+    let task = "task: { host: host2, kind: vzdump, for: 20m }";
+    let world = WORLD.replace("wol: disarmed", "wol: armed");
+    let host = Host::of(&format!("{world}script: [{{ after: 1s, {task} }}]"));
+    host.home.write("run-options", &format!("--clock {:.0}@20", now()));
+
+    let mut setup = Talking::start(&mut host.setup_command(&["--yes", "--arm=no"]));
+    setup.says("The setup waits");
+    (host, setup)
+}
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn the_wait_for_a_test_wake_outlasts_a_restart_of_the_service() {
+    let (host, mut setup) = waiting_for_a_test_wake();
+
+    let clock = host.home.json(&["status", "--json"])["at"].as_str().map(str::to_owned);
+    host.home.write("run-options", &format!("--clock {}@20", clock.expect("a time")));
+    assert_eq!(run(host.home.program("sh").args(["bin/systemctl", "restart", "spot"])).0, 0);
+
+    setup.says("the test wake has passed");
+    let (code, said) = setup.ends();
+    assert_eq!(code, 0, "{said}");
+}
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn a_second_run_waits_for_the_test_wake_that_the_first_has_left() {
+    let (host, first_run) = waiting_for_a_test_wake();
+    drop(first_run);
+
+    let (code, said, _) = host.setup(&["--yes", "--arm=no"]);
+    assert_eq!(code, 0, "{said}");
+    assert!(said.contains("A test wake of host2 is still in progress"), "{said}");
+    assert!(said.contains("already knows that it can wake host2"), "{said}");
 }

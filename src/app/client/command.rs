@@ -517,13 +517,6 @@ pub async fn print_progress(
             // The service was stopped, or restarted for an update.
             Ok(None) | Err(ControlError::Broken(_)) => {
                 printer.clear();
-                let now = crate::now();
-                let until = now + RESTART_TIMEOUT;
-                let stopped = format!(
-                    "The service has stopped. This command waits until {until:.0} for it to start \
-                     again: systemctl start spot"
-                );
-                output::remark(&output::Console::stdout(now).localised(&stopped));
                 feed = wait_for_restart(service).await?;
             }
             Err(fault) => return Err(client::with_remedy(fault)),
@@ -537,14 +530,28 @@ pub async fn await_release(
     id: &str,
     until: Timestamp,
 ) -> anyhow::Result<bool> {
-    let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
-    while let Some(event) = feed.next().await.map_err(client::with_remedy)? {
-        let FeedEvent::Status(status) = event else { continue };
-        let is_blocked = status
-            .commands
-            .iter()
-            .flatten()
-            .any(|command| command.id == id && command.state == CommandState::Refused);
+    let mut feed = match subscribe(service).await {
+        Ok(Some(feed)) => feed,
+        Ok(None) | Err(_) => wait_for_restart(service).await?,
+    };
+
+    loop {
+        let status = match feed.next().await {
+            Ok(Some(FeedEvent::Status(status))) => status,
+            Ok(Some(FeedEvent::Entry(_))) => continue,
+            Ok(None) | Err(ControlError::Broken(_)) => {
+                feed = wait_for_restart(service).await?;
+                continue;
+            }
+            Err(fault) => return Err(client::with_remedy(fault)),
+        };
+
+        // A service that has just started shows no commands before its first plan.
+        let is_blocked = status.commands.as_ref().is_none_or(|commands| {
+            commands
+                .iter()
+                .any(|command| command.id == id && command.state == CommandState::Refused)
+        });
         if !is_blocked {
             return Ok(true);
         }
@@ -552,7 +559,6 @@ pub async fn await_release(
             return Ok(false);
         }
     }
-    anyhow::bail!(phrase!(COMMANDS, "stopped/long"))
 }
 
 async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> {
@@ -562,12 +568,20 @@ async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> 
     }
 }
 
-/// Waits for a service that was stopped.
+/// Says that the service was stopped, and waits for it.
 #[expect(
     clippy::disallowed_methods,
     reason = "a real process starts, whatever a site's clock says"
 )]
 async fn wait_for_restart(service: Target<'_>) -> anyhow::Result<Subscription> {
+    let now = crate::now();
+    let until = now + RESTART_TIMEOUT;
+    let stopped = format!(
+        "The service has stopped. This command waits until {until:.0} for it to start again: \
+         systemctl start spot"
+    );
+    output::remark(&output::Console::stdout(now).localised(&stopped));
+
     let reconnect = async {
         loop {
             tokio::time::sleep(RESTART_POLL).await;

@@ -171,7 +171,9 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
 fn outlook(view: &HostView, status: &Status) -> String {
     let host = &view.name;
     let is_off = view.state == StateCode::Off;
-    if !view.proven && !is_off {
+    if view.testing_wake {
+        return format!("A test wake of {host} is in progress; spot wakes it again by itself.");
+    } else if !view.proven && !is_off {
         return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
         let fix = status

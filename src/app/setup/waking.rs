@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about, list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::{CommandState, CommandView, OutcomeCode};
+use spot_planner::status::{CommandState, CommandView, CommandWant, OutcomeCode};
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
@@ -32,8 +32,19 @@ enum Confirmed {
     No,
 }
 
+/// How far a test wake has come when the setup stops following it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TestEnd {
+    Passed,
+    Failed,
+    /// Something keeps its host on, and the service will run it once that is over.
+    Postponed,
+}
+
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
+        self.await_earlier_tests().await?;
+
         heading(3, "check Wake-on-LAN")?;
         let SetupFindings { disarmed, unreachable, .. } = self.check_cards().await?;
 
@@ -75,6 +86,34 @@ impl<S: LocalSystem> Setup<'_, S> {
             if !has_changed || self.agrees_to_test(&[test])? {
                 test_wake(&config, host).await?;
             }
+        }
+        Ok(())
+    }
+
+    /// Waits for the test wakes that an earlier run or `spot test-wake` has left to the service.
+    /// Their hosts may be off just now, and no other host may be tested meanwhile.
+    async fn await_earlier_tests(&self) -> anyhow::Result<()> {
+        let config = self.config()?;
+        let commands = self.status().await?.commands.unwrap_or_default();
+        let is_pending =
+            |test: &CommandView| test.want == CommandWant::TestWake && !test.has_ended();
+
+        for CommandView { host, id, .. } in commands.into_iter().filter(is_pending) {
+            say(&format!("\nA test wake of {host} is still in progress, so it comes first."))?;
+            let end = follow_test(&config, vec![id]).await?;
+            if end == TestEnd::Passed {
+                continue;
+            }
+
+            if end == TestEnd::Failed {
+                say_that_it_failed(&host)?;
+            }
+            // This run has not asked for the test, and so does not cancel it.
+            say(&format!(
+                "Run `spot setup` again when the test of {host} is over. `spot undo {host}` \
+                 cancels a test that still waits."
+            ))?;
+            return Err(Unfinished.into());
         }
         Ok(())
     }
@@ -247,46 +286,55 @@ async fn submit(
 /// this one may still be off.
 async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
     say(&format!("\nTesting {host}."))?;
-    let exit =
-        match submit(config, Command::TestWake { host: host.clone() }, Confirmed::Yes).await? {
-            CommandReply::Accepted { follow, .. } => follow_test(config, host, follow).await?,
-            refusal => command::print_reply(&refusal)?,
-        };
+    let end = match submit(config, Command::TestWake { host: host.clone() }, Confirmed::Yes).await?
+    {
+        CommandReply::Accepted { follow, .. } => follow_test(config, follow).await?,
+        refusal => {
+            command::print_reply(&refusal)?;
+            TestEnd::Failed
+        }
+    };
 
-    if exit == Exit::Failure {
-        say(&format!(
-            "{host} has not passed the test. If it is off, switch it on; `spot doctor` lists what \
-             may help."
-        ))?;
-        return Err(Unfinished.into());
+    match end {
+        TestEnd::Passed => return Ok(()),
+        TestEnd::Failed => say_that_it_failed(host)?,
+        // Unless it is cancelled, the service powers the host off after the setup has ended.
+        TestEnd::Postponed => {
+            let undo = Command::Undo { host: host.clone() };
+            command::print_reply(&submit(config, undo, Confirmed::No).await?)?;
+            say(&format!(
+                "{host} was not tested. Run `spot setup` again when nothing keeps it on."
+            ))?;
+        }
     }
-    Ok(())
+    Err(Unfinished.into())
 }
 
-/// Follows a test to its result. One that cannot begin is cancelled, because the service would
-/// otherwise power the host off after the setup has ended.
-async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyhow::Result<Exit> {
+fn say_that_it_failed(host: &HostName) -> anyhow::Result<()> {
+    say(&format!(
+        "{host} has not passed the test. If it is off, switch it on; `spot doctor` lists what may \
+         help."
+    ))
+}
+
+/// Follows a test to its result, or until it is clear that it cannot begin soon.
+async fn follow_test(config: &Config, ids: Vec<String>) -> anyhow::Result<TestEnd> {
     loop {
         let mut printer = ProgressPrinter::new(ids.clone());
         printer.offers_undo = false;
         let exit = command::print_progress(config.into(), &mut printer).await?;
         let Some(test) = printer.commands().find(|test| is_postponed(test)) else {
-            return Ok(exit);
+            return Ok(if exit == Exit::Failure { TestEnd::Failed } else { TestEnd::Passed });
         };
-
-        if !test.hold.as_ref().is_some_and(BlockCode::is_lasting) {
-            say(&format!("The setup waits for {} at most.", about(TEST_BEGINS_WITHIN)))?;
-            let until = test.at + TEST_BEGINS_WITHIN;
-            if command::await_release(config.into(), &test.id, until).await? {
-                continue;
-            }
+        if test.hold.as_ref().is_some_and(BlockCode::is_lasting) {
+            return Ok(TestEnd::Postponed);
         }
 
-        command::print_reply(
-            &submit(config, Command::Undo { host: host.clone() }, Confirmed::No).await?,
-        )?;
-        say(&format!("{host} was not tested. Run `spot setup` again when nothing keeps it on."))?;
-        return Err(Unfinished.into());
+        say(&format!("The setup waits for {} at most.", about(TEST_BEGINS_WITHIN)))?;
+        let until = test.at + TEST_BEGINS_WITHIN;
+        if !command::await_release(config.into(), &test.id, until).await? {
+            return Ok(TestEnd::Postponed);
+        }
     }
 }
 
