@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use jiff::{Timestamp, ToSpan, Zoned};
+use spot_policy::scalars::{duration, time_of_day};
 
 use super::time::TypedTime;
 
@@ -23,7 +24,10 @@ pub fn past(text: &str) -> Result<PastTime, String> {
     // journalctl, which owners know, writes `-1h` or `1h ago`.
     let length = lowercase.trim_start_matches('-').trim_end_matches(" ago");
 
-    let time = if let Ok(length) = spot_policy::scalars::duration(length) {
+    // `08:00:00` is a valid duration too.
+    let is_time_of_day = time_of_day(text).is_some();
+
+    let time = if !is_time_of_day && let Ok(length) = duration(length) {
         Some(PastTime::Ago(length))
     } else if let Some(clock) = lowercase.strip_prefix("yesterday") {
         TypedTime::read(&format!("today{clock}")).map(PastTime::Yesterday)
@@ -69,6 +73,8 @@ mod tests {
             ("-1h", "Mon 23 16:30"),
             ("2 days ago", "Sat 21 17:30"),
             ("8:00", "Mon 23 08:00"),
+            ("08:00:00", "Mon 23 08:00"),
+            ("08:00:00 ago", "Mon 23 09:30"),
             ("18:00", "Sun 22 18:00"),
             ("midnight", "Mon 23 00:00"),
             ("today", "Mon 23 00:00"),
@@ -86,7 +92,9 @@ mod tests {
 
     #[test]
     fn the_future_and_other_words_are_refused() {
-        for text in ["tomorrow", "today 18:00", "2026-11-24", "9999-12-31", "", "5", "soon"] {
+        for text in
+            ["tomorrow", "today 18:00", "2026-11-24", "9999-12-31", "26-11-02", "", "5", "soon"]
+        {
             assert!(since(text).is_err(), "{text}");
         }
     }

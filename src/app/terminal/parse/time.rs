@@ -47,7 +47,7 @@ impl Day {
         match word.trim_end_matches([',', '.']).to_lowercase().as_str() {
             "today" => Some(Day::Today),
             "tomorrow" => Some(Day::Tomorrow),
-            word if let Ok(date) = Date::strptime("%F", word) => Some(Day::Date(date)),
+            word if let Some(date) = date_with_full_year(word) => Some(Day::Date(date)),
             word => DAYS
                 .into_iter()
                 .zip(Weekday::Monday.cycle_forward())
@@ -170,6 +170,13 @@ impl TypedTime {
             self.on_or_after(now.date(), &now)
         }
     }
+}
+
+/// A date such as `2030-01-06`. With a shorter year, `30-01-06` might as well begin with the day.
+fn date_with_full_year(word: &str) -> Option<Date> {
+    let (year, _) = word.split_once('-')?;
+    let is_full = year.len() == 4 && year.bytes().all(|byte| byte.is_ascii_digit());
+    Date::strptime("%F", word).ok().filter(|_| is_full)
 }
 
 /// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
@@ -344,6 +351,14 @@ mod tests {
             "yesterday",
         ] {
             assert!(start(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn a_year_has_four_digits() {
+        assert_eq!(Day::parse("2030-1-6"), Ok(Day::Date(Date::constant(2030, 1, 6))));
+        for text in ["30-01-06", "6-1-30", "+030-01-06", "30-01-06 08:00"] {
+            assert_eq!(TypedTime::read(text), None, "{text}");
         }
     }
 
