@@ -125,12 +125,10 @@ impl CommandContext<'_> {
         let BookingView { host, from, until, .. } = new;
         let mut same_kind = self.bookings(host, REPLACED);
         same_kind.retain(|booking| booking.view.wants == new.wants);
-        if same_kind.len() >= BOOKINGS {
-            return Err(CommandReply::refused(
-                format!("{host} already has {BOOKINGS} bookings"),
-                "cancel one; spot status lists them",
-            ));
-        }
+        let (replaced, others): (Vec<_>, Vec<_>) = same_kind
+            .into_iter()
+            .partition(|booking| booking.view.from == *from && booking.view.key() == new.key());
+        ensure_room_for_bookings(host, others.len(), 1)?;
 
         let state = new.state();
         let length = exactly(until.duration_since(*from).unsigned_abs());
@@ -142,10 +140,7 @@ impl CommandContext<'_> {
         }
         let mut accepted = Accepted::saying(sentence.into());
 
-        for Booking { view: earlier, ending } in same_kind {
-            if earlier.from != *from || earlier.key() != new.key() {
-                continue;
-            }
+        for Booking { view: earlier, ending } in replaced {
             accepted.entries.extend(ending);
             if earlier != *new {
                 accepted.sentences.push(text!(REPLIES, "replaces", earlier = earlier.describe()));
@@ -270,6 +265,28 @@ impl CommandContext<'_> {
     pub(super) fn typed_beginning(&self, booking: &BookingView) -> String {
         booking.typed_beginning(self.policy.and_then(Policy::zone))
     }
+}
+
+/// Refuses to add so many bookings to the `present` ones of their kind if that exceeds the limit.
+pub(super) fn ensure_room_for_bookings(
+    host: &HostName,
+    present: usize,
+    added: usize,
+) -> Result<(), CommandReply> {
+    let excess = (present + added).saturating_sub(BOOKINGS);
+    if excess == 0 {
+        return Ok(());
+    }
+
+    let sentence = if present >= BOOKINGS {
+        format!("{host} already has {BOOKINGS} bookings")
+    } else {
+        format!(
+            "{host} can have {BOOKINGS} bookings; it has {present}, and this needs {added} more"
+        )
+    };
+    let excess = if excess == 1 { "one".to_owned() } else { excess.to_string() };
+    Err(CommandReply::refused(sentence, format!("cancel {excess}; spot status lists them")))
 }
 
 fn overrides(time_off: impl Display) -> Text {
