@@ -1,6 +1,7 @@
 //! The part of each window that a policy with `cheapest:` takes. Until hours are chosen, it is the
 //! beginning of the window.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -27,6 +28,18 @@ impl Policy {
             rule.hours = hours_of(rule);
         }
         Some(policy)
+    }
+
+    /// The whole window of the policy with this `name` that is open `at` that time, if it is not
+    /// known yet which of its hours are the cheapest.
+    pub fn window_without_prices(&self, name: &str, at: Timestamp) -> Option<Range<Timestamp>> {
+        let rule = self.rules.iter().find(|rule| rule.name == name)?;
+        let window = rule.window_at(at).0?;
+        let closes = window.closes?;
+
+        let has_choice = window.opens + rule.needs(window)? < closes;
+        let has_prices = rule.chosen(window).is_some_and(|hours| hours.price.is_some());
+        (has_choice && !has_prices).then_some(window.opens..closes)
     }
 }
 

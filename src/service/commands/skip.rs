@@ -1,20 +1,71 @@
 //! `spot skip`: finds the windows that are meant, and books the host off for each.
+//!
+//! Hours that depend on prices still to come, or on a condition, are not booked. Their whole window
+//! might hold a backup or another schedule, so the reply leaves the choice to the user.
 
 use std::cmp::Reverse;
 use std::ops::Range;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::text;
 use spot_model::HostName;
-use spot_planner::status::{Agenda, BookingView, settled_end};
+use spot_planner::ledger::OffBooking;
+use spot_planner::status::{Agenda, BookingView, WindowView, settled_end};
+use spot_policy::{Policy, Rule, stretches};
 
-use super::booking::BOOKINGS;
+use super::booking::{BOOKINGS, ensure_room_for_bookings};
 use super::{Accepted, CommandContext, CommandReply};
 
+const A_DAY: Duration = Duration::from_hours(24);
 /// How many days are searched for the next window. Most schedules need only the short search.
 const SEARCHED_DAYS: [u32; 2] = [8, 366];
-/// An agenda of this many times 24 hours also covers a day on which the clocks go back.
-const DAYS_COVERING_A_DAY: u32 = 2;
+/// An agenda of this many times 24 hours covers the day before, and a day on which the clocks go
+/// back.
+const DAYS_COVERING_A_DAY: u32 = 3;
+
+/// A window of a schedule that has not begun.
+struct ComingWindow {
+    policy: String,
+    /// Its hours, or the whole window if they are not chosen yet.
+    times: Range<Timestamp>,
+    /// Later than the beginning of `times` if its hours are not chosen yet.
+    latest_start: Timestamp,
+}
+
+/// Why a window is not skipped, and what the user can do instead.
+type Omission = (String, String);
+
+impl ComingWindow {
+    fn of(policy: &Policy, window: WindowView) -> Option<ComingWindow> {
+        let hours = window.opens..window.closes?;
+        let length = hours.end.duration_since(hours.start);
+        let times = policy.window_without_prices(&window.policy, hours.start).unwrap_or(hours);
+        Some(ComingWindow { policy: window.policy, latest_start: times.end - length, times })
+    }
+
+    fn is_chosen(&self) -> bool {
+        self.latest_start == self.times.start
+    }
+
+    fn may_begin_in(&self, period: &Range<Timestamp>) -> bool {
+        period.start <= self.latest_start && self.times.start < period.end
+    }
+
+    fn not_chosen(&self, host: &HostName) -> Omission {
+        let ComingWindow { policy, times: Range { start, end }, .. } = self;
+        (
+            format!(
+                "the hours of the schedule {policy} between {start:.0} and {end:.0} are not \
+                 chosen yet"
+            ),
+            format!(
+                "skip them once the prices are known, or book the time yourself: {}",
+                booking_command(host)
+            ),
+        )
+    }
+}
 
 impl CommandContext<'_> {
     pub(super) fn skip(
@@ -26,68 +77,162 @@ impl CommandContext<'_> {
         self.ensure_not_low(host, self.known_host(host)?)?;
         self.ensure_not_frozen(host)?;
 
-        let windows = match day {
-            Some(day) => self.windows_of_day(host, day)?,
-            None => vec![self.next_window(host)?],
+        let (windows, searched) = match day {
+            Some(day) => (self.windows_of_day(host, day)?, day.clone()),
+            None => self.next_window(host),
         };
+        let (mut skipped, unchosen): (Vec<_>, Vec<_>) = windows.into_iter().partition(|window| {
+            window.is_chosen() || self.covering_booking(host, &window.times, by).is_some()
+        });
+        // A window that lies inside another needs no booking of its own.
+        skipped.dedup_by(|later, earlier| later.times.end <= earlier.times.end);
+        let skipped: Vec<_> = skipped.into_iter().map(|window| window.times).collect();
 
-        let mut accepted = Accepted::default();
-        for window in windows {
-            // The earlier bookings count towards the limit, and have taken their numbers.
-            let ledger =
-                self.ledger_after(&accepted.entries).expect("a booking concerns no operation");
-            let context = CommandContext { ledger: &ledger, ..*self };
-            accepted.add(context.skip_window(host, window, by)?);
+        let mut omissions: Vec<_> = unchosen
+            .iter()
+            .filter(|window| !lies_in_one_of(&window.times, &skipped))
+            .map(|window| window.not_chosen(host))
+            .collect();
+        omissions.extend(self.conditional_schedules(host, &searched, &skipped));
+        if skipped.is_empty() {
+            return Err(self.nothing_to_skip(host, day, omissions));
+        }
+
+        let mut accepted = self.skip_windows(host, skipped, by)?;
+        for (sentence, remedy) in omissions {
+            accepted.sentences.push(sentence.into());
+            accepted.afterwards.push(remedy.into());
         }
         accepted.drop_repeated_sentences();
         Ok(accepted)
     }
 
-    fn next_window(&self, host: &HostName) -> Result<Range<Timestamp>, CommandReply> {
-        SEARCHED_DAYS
+    /// The next window, if there is one, and the time until then.
+    fn next_window(&self, host: &HostName) -> (Vec<ComingWindow>, Range<Timestamp>) {
+        let now = self.now.civil;
+        let next = SEARCHED_DAYS
             .into_iter()
-            .find_map(|days| self.coming_windows(host, self.now.civil, days).into_iter().next())
-            .ok_or_else(|| refused!("no_window", host, when = ""))
+            .find_map(|days| self.coming_windows(host, now, days).into_iter().next());
+
+        let [_, most_days] = SEARCHED_DAYS;
+        let end = next.as_ref().map_or(now + A_DAY * most_days, |window| window.times.start);
+        (next.into_iter().collect(), now..end)
     }
 
     fn windows_of_day(
         &self,
         host: &HostName,
         day: &Range<Timestamp>,
-    ) -> Result<Vec<Range<Timestamp>>, CommandReply> {
-        self.ensure_within_booking_horizon(day.start)?;
-        let from = day.start.max(self.now.civil);
-        let mut windows = self.coming_windows(host, from, DAYS_COVERING_A_DAY);
-        windows.retain(|window| day.contains(&window.start));
-        // A window that lies inside another needs no booking of its own.
-        windows.dedup_by(|later, earlier| later.end <= earlier.end);
-
-        if windows.is_empty() {
-            let is_today = day.contains(&self.now.civil);
-            let when = if is_today { " that begins later today" } else { " on that day" };
-            return Err(refused!("no_window", host, when));
+    ) -> Result<Vec<ComingWindow>, CommandReply> {
+        if day.end <= self.now.civil {
+            return Err(CommandReply::refused("that day has passed", "name today or a later day"));
         }
+        self.ensure_within_booking_horizon(day.start)?;
+
+        // The cheapest hours of a window that opens on the day before may begin after midnight.
+        let from = (day.start - A_DAY).max(self.now.civil);
+        let mut windows = self.coming_windows(host, from, DAYS_COVERING_A_DAY);
+        windows.retain(|window| window.may_begin_in(day));
+        Ok(windows)
+    }
+
+    /// The windows of the schedules that have not begun, in order; of two that open together, the
+    /// longer one first. Wakes for backups and upkeep are not among them.
+    fn coming_windows(&self, host: &HostName, from: Timestamp, days: u32) -> Vec<ComingWindow> {
+        let Some(policy) = self.policy else { return Vec::new() };
+        let mut windows: Vec<_> = Agenda::of(policy, &[], None, from, days)
+            .windows
+            .into_iter()
+            .filter(|window| window.host == *host && self.now.civil < window.opens)
+            .filter_map(|window| ComingWindow::of(policy, window))
+            .collect();
+        windows.sort_by_key(|window| (window.times.start, Reverse(window.times.end)));
+        windows
+    }
+
+    /// The schedules with `when:` that have a window still to open in the `searched` time, outside
+    /// the `skipped` ones.
+    fn conditional_schedules(
+        &self,
+        host: &HostName,
+        searched: &Range<Timestamp>,
+        skipped: &[Range<Timestamp>],
+    ) -> Vec<Omission> {
+        let from = searched.start.max(self.now.civil);
+        let is_passed_over = |rule: &&Rule| {
+            stretches::between(&rule.run, from, searched.end)
+                .map(|window| window.opens..window.closes.unwrap_or(Timestamp::MAX))
+                .any(|window| from <= window.start && !lies_in_one_of(&window, skipped))
+        };
+
+        self.policy
+            .into_iter()
+            .flat_map(|policy| policy.rules().iter())
+            .filter(|rule| rule.hosts.contains(host) && rule.when.is_some())
+            .filter(is_passed_over)
+            .filter_map(|rule| {
+                let (policy, condition) = (&rule.name, rule.when.as_ref()?);
+                let sentence = format!(
+                    "the schedule {policy} is not skipped, because it runs only when {condition}"
+                );
+                Some((sentence, format!("to keep {host} off then: {}", booking_command(host))))
+            })
+            .collect()
+    }
+
+    fn nothing_to_skip(
+        &self,
+        host: &HostName,
+        day: Option<&Range<Timestamp>>,
+        omissions: Vec<Omission>,
+    ) -> CommandReply {
+        let (sentences, remedies): (Vec<_>, Vec<_>) = omissions.into_iter().unzip();
+        if let Some(remedy) = remedies.into_iter().next() {
+            return CommandReply::refused(sentences.join("; "), remedy);
+        }
+
+        let when = match day {
+            None => "",
+            Some(day) if day.contains(&self.now.civil) => " that begins later today",
+            Some(_) => " on that day",
+        };
+        refused!("no_window", host, when)
+    }
+
+    /// Books the host off for all of these windows, or for none.
+    fn skip_windows(
+        &self,
+        host: &HostName,
+        windows: Vec<Range<Timestamp>>,
+        by: &str,
+    ) -> Result<Accepted, CommandReply> {
         if windows.len() > BOOKINGS {
             return Err(CommandReply::refused(
                 format!("{host} has more than {BOOKINGS} windows on that day"),
                 format!("book the whole day: spot down {host} --from DAY --for 1d"),
             ));
         }
-        Ok(windows)
-    }
 
-    /// The windows of the schedules that have not begun, in order; of two that open together, the
-    /// longer one first. Wakes for backups and upkeep are not among them.
-    fn coming_windows(&self, host: &HostName, from: Timestamp, days: u32) -> Vec<Range<Timestamp>> {
-        let Some(policy) = self.policy else { return Vec::new() };
-        let mut windows: Vec<_> = Agenda::of(policy, &[], None, from, days)
-            .windows
-            .into_iter()
-            .filter(|window| window.host == *host && self.now.civil < window.opens)
-            .filter_map(|window| Some(window.opens..window.closes?))
-            .collect();
-        windows.sort_by_key(|window| (window.start, Reverse(window.end)));
-        windows
+        let bookings = &self.ledger.host(host).off_bookings;
+        let adds_a_booking = |window: &&Range<Timestamp>| {
+            let replaces = bookings.iter().any(|old| old.by == by && old.from == window.start);
+            !replaces && self.covering_booking(host, window, by).is_none()
+        };
+        ensure_room_for_bookings(
+            host,
+            bookings.len(),
+            windows.iter().filter(adds_a_booking).count(),
+        )?;
+
+        let mut accepted = Accepted::default();
+        for window in windows {
+            // The earlier bookings have taken their numbers.
+            let ledger =
+                self.ledger_after(&accepted.entries).expect("a booking concerns no operation");
+            let context = CommandContext { ledger: &ledger, ..*self };
+            accepted.add(context.skip_window(host, window, by)?);
+        }
+        Ok(accepted)
     }
 
     /// Books the host off for one window, unless a booking of the same user covers that already.
@@ -97,14 +242,9 @@ impl CommandContext<'_> {
         window: Range<Timestamp>,
         by: &str,
     ) -> Result<Accepted, CommandReply> {
-        let Range { start, end } = window;
-        let needed_until =
-            self.facts().map_or(end, |facts| settled_end(facts, host, start, end).min(end));
-        let covering = self.ledger.host(host).off_bookings.iter().find(|booking| {
-            booking.by == by && booking.from <= start && needed_until <= booking.until
-        });
-        let Some(covering) = covering else {
-            return self.book_off(std::slice::from_ref(host), start, Some(end), None, by);
+        let Some(covering) = self.covering_booking(host, &window, by) else {
+            let hosts = std::slice::from_ref(host);
+            return self.book_off(hosts, window.start, Some(window.end), None, by);
         };
 
         let sentence = format!(
@@ -116,4 +256,26 @@ impl CommandContext<'_> {
         accepted.afterwards.push(text!(REPLIES, "booking/cancel", host, from));
         Ok(accepted)
     }
+
+    fn covering_booking(
+        &self,
+        host: &HostName,
+        window: &Range<Timestamp>,
+        by: &str,
+    ) -> Option<&OffBooking> {
+        let Range { start, end } = *window;
+        let needed_until =
+            self.facts().map_or(end, |facts| settled_end(facts, host, start, end).min(end));
+        self.ledger.host(host).off_bookings.iter().find(|booking| {
+            booking.by == by && booking.from <= start && needed_until <= booking.until
+        })
+    }
+}
+
+fn booking_command(host: &HostName) -> String {
+    format!("spot down {host} --from TIME --until TIME")
+}
+
+fn lies_in_one_of(window: &Range<Timestamp>, others: &[Range<Timestamp>]) -> bool {
+    others.iter().any(|other| other.start <= window.start && window.end <= other.end)
 }
