@@ -6,6 +6,7 @@
 mod everyday;
 mod history;
 mod manual;
+mod pve_messages;
 mod scene;
 mod time_off;
 mod times;

@@ -677,12 +677,14 @@ fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
     }
 }
 
-/// A setup that waits for the test wake of host2, which a backup delays.
+/// A setup that waits for the test wake of host2, which a long backup blocks.
 fn waiting_for_a_test_wake() -> (Host, Talking) {
-    let task = "task: { host: host2, kind: vzdump, for: 20m }";
+    let task = "task: { host: host2, kind: vzdump, for: 12h }";
     let world = WORLD.replace("wol: disarmed", "wol: armed");
     let host = Host::of(&format!("{world}script: [{{ after: 1s, {task} }}]"));
     host.home.write("run-options", &format!("--clock {:.0}@20", now()));
+    let (code, said, _) = host.setup(&["--yes", "--arm=no", "--test-wake=no"]);
+    assert_eq!(code, 0, "{said}");
 
     let mut setup = Talking::start(&mut host.setup_command(&["--yes", "--arm=no"]));
     setup.says("The setup waits");
@@ -698,9 +700,7 @@ fn the_wait_for_a_test_wake_outlasts_a_restart_of_the_service() {
     host.home.write("run-options", &format!("--clock {}@20", clock.expect("a time")));
     assert_eq!(run(host.home.program("sh").args(["bin/systemctl", "restart", "spot"])).0, 0);
 
-    setup.says("the test wake has passed");
-    let (code, said) = setup.ends();
-    assert_eq!(code, 0, "{said}");
+    setup.says("host2 was not tested");
 }
 
 #[test]
@@ -710,7 +710,7 @@ fn a_second_run_waits_for_the_test_wake_that_the_first_has_left() {
     drop(first_run);
 
     let (code, said, _) = host.setup(&["--yes", "--arm=no"]);
-    assert_eq!(code, 0, "{said}");
+    assert_eq!(code, 1, "{said}");
     assert!(said.contains("A test wake of host2 is still in progress"), "{said}");
-    assert!(said.contains("already knows that it can wake host2"), "{said}");
+    assert!(said.contains("`spot undo host2` cancels") && !said.contains("Testing"), "{said}");
 }

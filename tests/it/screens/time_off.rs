@@ -1,5 +1,9 @@
 //! Skipping windows and turning all hosts off, and what the owner and a visitor see of it.
 
+use std::time::Duration;
+
+use spot_service::Command;
+
 use super::STOCK;
 use super::scene::Scene;
 use super::web::{confirmation, family_link, overview};
@@ -15,6 +19,7 @@ fn skipping_the_next_window_and_a_day() {
         "skip host2 Sat",
         "skip host2 today",
         "skip host2 2025-12-24",
+        "skip host2 30-01-06",
         "skip host2 2030-01-01",
         "skip host3",
         "skip host1",
@@ -100,4 +105,63 @@ events:
         family_link(&mut scene);
     }
     scene.matches("family-link");
+}
+
+#[test]
+fn skipping_hours_that_depend_on_prices_or_a_condition() {
+    let mut scene = Scene::start(
+        "
+home: reference
+hosts: [{ name: host2, state: off }]
+settings: { signals: { price: 0.3, sun: 0 } }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+  policies:
+    - { name: training, hosts: [host3], run: [{ from: 'Mon,Wed 22:00', to: '07:00', for: 4h }], cheapest: price }
+    - { name: lunch, hosts: [host3], run: [{ from: 'Wed 12:00', to: '13:00' }] }
+    - { name: solar, hosts: [host2], run: [{ from: '11:00', to: '15:00' }], when: 'sun > 1500' }
+    - { name: evenings, hosts: [host2], run: [{ from: 'Mon 19:00', to: '22:00' }] }
+begins: Mon 08:00
+events:
+  - { at: Mon 08:10, signal: { price: { Mon 08:00: 0.3, Mon 20:00: 0.3 } } }
+  - { at: Mon 14:00, signal: { price: { Mon 14:00: 0.3, Tue 02:30: 0.1, Tue 06:30: 0.3, Tue 12:00: 0.3 } } }
+ends: Mon 16:00",
+    );
+    scene.at("Mon 09:00", "the prices for tonight are not known yet");
+    for command in
+        ["skip host3", "skip host3 Wed", "skip host3 Wed", "skip host2", "skip host2 tomorrow"]
+    {
+        scene.spot(command);
+    }
+
+    scene.at("Mon 14:30", "they have arrived");
+    scene.spot("skip host3");
+    scene.matches("skip-unknown-hours");
+}
+
+#[test]
+fn skipping_more_windows_than_can_be_booked() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00
+events:
+  - at: Mon 18:05
+    policy:
+      policies:
+        - { name: meals, hosts: [host2], run: [{ from: '08:00', for: 1h }, { from: '12:00', for: 1h }] }",
+    );
+    scene.at("Mon 18:30", "host2 has 49 bookings");
+    for day in 10..59 {
+        let from = scene.published().status.at + Duration::from_hours(24 * day);
+        let hosts = vec!["host2".into()];
+        scene.submit(Command::BookOff { hosts, from, until: None, for_seconds: Some(3_600) }, true);
+    }
+
+    for command in ["skip host2 tomorrow", "skip host2", "skip host2 tomorrow"] {
+        scene.spot(command);
+    }
+    scene.matches("skip-limit");
 }
