@@ -13,7 +13,7 @@ use crate::plan::constraints::migratable::{
     configuration, device_allows_stop, why_configuration_unknown,
 };
 use crate::plan::constraints::rules::{
-    failed_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
+    failed_stop, fallback_hosts, guest_waits_for, ignored_shutdown, pve_hibernates,
 };
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{stop_remedy, with_missing_rule_remedy};
@@ -56,10 +56,10 @@ pub(super) fn without_target(
             return apply_otherwise(ctx, guest, if_it_stays, not_moved);
         }
         (Some(Blocker::Temporary(why)), _) => {
-            return guest_waits_block(guest.vmid, &guest.host, why.sentence).temporary();
+            return guest_waits_for(guest.vmid, &guest.host, &why).temporary();
         }
         (Some(Blocker::Lasting(_)) | None, Some(Blocker::Temporary(why))) => {
-            return guest_waits_block(guest.vmid, &guest.host, &why.sentence).temporary();
+            return guest_waits_for(guest.vmid, &guest.host, why).temporary();
         }
         (Some(Blocker::Lasting(barred)), _) => Some(barred.sentence),
         (None, _) => None,
