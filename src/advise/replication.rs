@@ -13,7 +13,7 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::calendar_event::CalendarEvent;
-use spot_model::{HostName, Observation, Vmid};
+use spot_model::{HostName, Observation, Tier, Vmid};
 use spot_planner::plan::reports::immobile_guests::migrates_to;
 use spot_planner::plan::{VoteOutlook, is_on_at, plan_without_journal};
 use spot_policy::Policy;
@@ -96,16 +96,29 @@ impl ReplicationCheck<'_> {
         })
     }
 
-    /// The host that has a guest now, and those to which `spot` will migrate it.
+    /// The host that has a guest now, and those to which `spot` will migrate it. If a host that is
+    /// always on takes it, it goes to no other that its rule does not prefer.
     fn hosts_of_guest(&self, vmid: Vmid) -> Option<Vec<&HostName>> {
         let present = &self.seen.guests.get(&vmid)?.host;
-        let others = self.seen.hosts.keys().filter(|host| *host != present);
+        let is_always_on = |host: &HostName| {
+            self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low)
+        };
 
-        let later: Vec<_> = plan_without_journal(self.policy, self.seen, |ctx| {
-            let guest = ctx.guest(vmid);
-            others.filter(|host| guest.is_some_and(|guest| migrates_to(ctx, guest, host))).collect()
+        let mut hosts = vec![present];
+        plan_without_journal(self.policy, self.seen, |ctx| {
+            let Some(guest) = ctx.guest(vmid) else { return };
+            let mut later: Vec<&HostName> = self
+                .seen
+                .hosts
+                .keys()
+                .filter(|host| *host != present && migrates_to(ctx, guest, host))
+                .collect();
+            if later.iter().any(|host| is_always_on(host)) {
+                later.retain(|host| is_always_on(host) || guest.preferred_hosts().contains(*host));
+            }
+            hosts.extend(later);
         });
-        Some([present].into_iter().chain(later).collect())
+        Some(hosts)
     }
 
     fn is_on(&self, host: &HostName, at: Timestamp) -> bool {
