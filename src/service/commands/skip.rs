@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::text;
+use spot_messages::{Text, text};
 use spot_model::HostName;
 use spot_planner::ledger::OffBooking;
 use spot_planner::status::{Agenda, BookingView, WindowView, settled_end};
@@ -31,6 +31,8 @@ struct ComingWindow {
     times: Range<Timestamp>,
     /// Later than the beginning of `times` if its hours are not chosen yet.
     latest_start: Timestamp,
+    /// Its hours are the cheapest ones, so new prices may move them.
+    depends_on_prices: bool,
 }
 
 /// Why a window is not skipped, and what the user can do instead.
@@ -41,7 +43,13 @@ impl ComingWindow {
         let hours = window.opens..window.closes?;
         let length = hours.end.duration_since(hours.start);
         let times = policy.window_without_prices(&window.policy, hours.start).unwrap_or(hours);
-        Some(ComingWindow { policy: window.policy, latest_start: times.end - length, times })
+        let depends_on_prices = window.cheapest.is_some();
+        Some(ComingWindow {
+            policy: window.policy,
+            depends_on_prices,
+            latest_start: times.end - length,
+            times,
+        })
     }
 
     fn is_chosen(&self) -> bool {
@@ -50,6 +58,16 @@ impl ComingWindow {
 
     fn may_begin_in(&self, period: &Range<Timestamp>) -> bool {
         period.start <= self.latest_start && self.times.start < period.end
+    }
+
+    fn caution(&self) -> Option<Text> {
+        let policy = &self.policy;
+        (self.depends_on_prices && self.is_chosen()).then(|| {
+            format!(
+                "new prices may move the schedule {policy} to other hours, which are not skipped"
+            )
+            .into()
+        })
     }
 
     fn not_chosen(&self, host: &HostName) -> Omission {
@@ -86,6 +104,7 @@ impl CommandContext<'_> {
         });
         // A window that lies inside another needs no booking of its own.
         skipped.dedup_by(|later, earlier| later.times.end <= earlier.times.end);
+        let cautions: Vec<_> = skipped.iter().filter_map(ComingWindow::caution).collect();
         let skipped: Vec<_> = skipped.into_iter().map(|window| window.times).collect();
 
         let mut omissions: Vec<_> = unchosen
@@ -99,6 +118,7 @@ impl CommandContext<'_> {
         }
 
         let mut accepted = self.skip_windows(host, skipped, by)?;
+        accepted.afterwards.extend(cautions);
         for (sentence, remedy) in omissions {
             accepted.sentences.push(sentence.into());
             accepted.afterwards.push(remedy.into());

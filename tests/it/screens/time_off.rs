@@ -131,14 +131,14 @@ events:
   - { at: Mon 14:00, signal: { price: { Mon 14:00: 0.3, Tue 02:30: 0.1, Tue 06:30: 0.3, Tue 12:00: 0.3 } } }
 ends: Mon 16:00",
     );
-    scene.at("Mon 09:00", "the prices for tonight are not known yet");
+    scene.at("Mon 09:00", "the prices are known until tomorrow evening");
     for command in
         ["skip host3", "skip host3 Wed", "skip host3 Wed", "skip host2", "skip host2 tomorrow"]
     {
         scene.spot(command);
     }
 
-    scene.at("Mon 14:30", "they have arrived");
+    scene.at("Mon 14:30", "lower ones for tonight have arrived");
     scene.spot("skip host3");
     scene.matches("skip-unknown-hours");
 }
