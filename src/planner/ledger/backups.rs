@@ -63,6 +63,9 @@ struct BackupSlot {
     at: Timestamp,
     /// A backup task has begun for this run.
     begun: bool,
+    /// The UPIDs of the tasks that may be this run, and are in the journal. Each host has its own.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    tasks: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -135,6 +138,7 @@ impl Backups {
                     node: job.node.clone(),
                     at,
                     begun: false,
+                    tasks: BTreeSet::new(),
                 });
             }
         }
@@ -182,6 +186,10 @@ impl Backups {
     ) {
         let backup = RunningBackup { host: host.clone(), started, storages: storages.clone() };
         self.running.insert(upid.to_owned(), backup);
+
+        for slot in self.slots.iter_mut().filter(|slot| slot.fits(host, started)) {
+            slot.tasks.insert(upid.to_owned());
+        }
     }
 
     pub(super) fn mark_begun(&mut self, job: &str, due: Timestamp) {
@@ -205,11 +213,17 @@ impl Backups {
             .collect()
     }
 
-    /// Whether a finished backup belongs to a run that was not seen to begin, because the whole
-    /// backup lay between two observations.
+    /// Whether a finished backup must still be journaled, because all of it lay between two
+    /// observations: it shows that a run has begun, or it has failed.
     pub fn unseen(&self, task: &ObservedTask) -> bool {
         let watched = self.watched.is_some_and(|watched| task.started >= watched);
-        watched && self.slots.iter().any(|slot| !slot.begun && slot.fits(&task.host, task.started))
+        let runs = || self.slots.iter().filter(|slot| slot.fits(&task.host, task.started));
+        let is_new_failure = || {
+            task.succeeded() == Some(false)
+                && runs().next().is_some()
+                && !runs().any(|slot| slot.tasks.contains(&task.upid))
+        };
+        watched && (runs().any(|slot| !slot.begun) || is_new_failure())
     }
 
     /// Jobs that are due and that PVE's scheduler may not have begun yet.
@@ -354,6 +368,20 @@ mod tests {
         anew.update_jobs(at("03:00"), &[job("a", "pbs", "12:00"), job("b", "nas", "04:00")]);
         let both: BTreeSet<String> = ["nas".to_owned(), "pbs".to_owned()].into();
         assert_eq!(anew.storages_of(&backup("02:40")), both, "it began while spot was stopped");
+    }
+
+    #[test]
+    fn a_short_failed_backup_is_journaled_once_although_another_host_has_begun_the_run() {
+        let mut backups = watched();
+        let storages = backups.storages_of(&backup("02:01"));
+        backups.began("UPID:02:01", &"host2".into(), at("02:01"), &storages);
+        backups.mark_begun("a", at("02:00"));
+
+        let failed = ObservedTask { exit_status: Some("job errors".into()), ..backup("02:02") };
+        assert!(backups.unseen(&failed));
+
+        backups.began(&failed.upid, &failed.host, failed.started, &storages);
+        assert!(!backups.unseen(&failed));
     }
 
     #[test]
