@@ -181,6 +181,11 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
     let assumed_end = window.drawn_until(None, now);
     let end = measured_end.max(assumed_end);
 
+    // Before its prices are known, a window is drawn with hours in which the host may never run.
+    let policy = ctx.published.policy.as_ref();
+    let is_unchosen = policy
+        .is_some_and(|policy| policy.window_without_prices(&window.policy, window.opens).is_some());
+
     html! {
         li.skipped[window.paused] {
             p {
@@ -193,6 +198,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
             }
             @if window.paused { span.badge { "skipped" } }
             @else if window.opens <= now { span.badge data-run="running" { "now" } }
+            @else if is_unchosen { span.badge { "hours not chosen yet" } }
             @else if ctx.offers_actions() && can_switch {
                 a.button href=(bookings::address(ctx, Wants::Off, &window.host, (window.opens, end))) {
                     "Skip" span.unseen { " " (host) " " (ctx.period(window.opens, end)) }
