@@ -9,7 +9,7 @@ use spot_model::{
     PassthroughDevice, Question, RunState, StampedAnswer, Vmid,
 };
 
-use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
+use self::Outcome::{Hibernates, IsWaitedFor, KeepsHostOn, Moves, ShutsDown, Undecided};
 use super::{Departure, Reservations, departure_without_target, departures};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
 use crate::plan::placement::staying::stuck_guest;
@@ -33,6 +33,7 @@ enum Outcome {
     ShutsDown,
     Hibernates,
     KeepsHostOn,
+    IsWaitedFor,
     Undecided,
 }
 
@@ -129,7 +130,8 @@ guests:
         Ok(Departure::Unassigned { .. } | Departure::WithPartner) => {
             panic!("it has no target")
         }
-        Err(blocker @ (Blocker::Temporary(_) | Blocker::Intrinsic(_))) => panic!("{blocker:?}"),
+        Err(Blocker::Temporary(_)) => IsWaitedFor,
+        Err(blocker @ Blocker::Intrinsic(_)) => panic!("{blocker:?}"),
     }
 }
 
@@ -181,7 +183,13 @@ fn the_else_applies_for_a_while_after_a_failed_hibernation() {
 #[test]
 fn a_vm_that_ignored_its_shutdown_can_still_be_hibernated() {
     let expected = [KeepsHostOn, Hibernates, Hibernates, KeepsHostOn, KeepsHostOn];
-    assert_eq!(row(&vm_that_failed(AttemptKind::Stop, 1)), expected);
+    assert_eq!(row(&vm_that_failed(AttemptKind::Stop, 21)), expected);
+}
+
+#[test]
+fn a_vm_whose_shutdown_has_just_timed_out_is_waited_for() {
+    let expected = [IsWaitedFor, Hibernates, Hibernates, KeepsHostOn, KeepsHostOn];
+    assert_eq!(row(&vm_that_failed(AttemptKind::Stop, 19)), expected);
 }
 
 #[test]
