@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Clock, Method};
+use spot_messages::BlockCode;
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
@@ -29,6 +30,7 @@ use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use tokio::sync::Notify;
 
 use crate::log::{self, Line};
+use crate::retries::WakeRetries;
 use crate::statements::{ClaimCounts, Statements};
 use crate::watch::{self, Watch};
 
@@ -169,6 +171,8 @@ pub struct Played {
     pub tally: Tally,
     /// Changes in the last turns, which should have none.
     unrest: Vec<String>,
+    /// The hosts whose wake is being retried at the end.
+    retried: Vec<HostName>,
     /// Broken safety rules found by the observer: the rule, and a sentence.
     found: Vec<(&'static str, String)>,
     pub halted: bool,
@@ -208,7 +212,7 @@ impl Played {
 
     /// Operations that are still open without a reason.
     pub fn never_ended(&self) -> Vec<String> {
-        self.status.as_ref().map(watch::never_ended).unwrap_or_default()
+        self.status.iter().flat_map(|status| watch::never_ended(status, &self.retried)).collect()
     }
 
     pub fn settled(&self) -> Result<(), String> {
@@ -232,7 +236,7 @@ impl Played {
 
     /// What is wanted but not done, without a reason.
     pub fn left_undone(&self) -> Vec<String> {
-        self.status.as_ref().map(watch::left_undone).unwrap_or_default()
+        self.status.iter().flat_map(|status| watch::left_undone(status, &self.retried)).collect()
     }
 
     pub fn log(&self) -> String {
@@ -386,6 +390,9 @@ struct Turns {
     busy: Option<Duration>,
     /// The leases after the last turn.
     leases: LeasesByHost,
+    retries: WakeRetries,
+    /// The hosts whose wake was being retried in the last turn.
+    retried: Vec<HostName>,
 }
 
 impl Recorder {
@@ -612,6 +619,7 @@ impl Recorder {
             end: standing(&world),
             tally: world.tally(),
             unrest: turns.unrest.clone(),
+            retried: turns.retried.clone(),
             found: self.watch.found(),
             halted: self.halted.get(),
             unexpected_warnings: Vec::new(),
@@ -742,11 +750,12 @@ impl Hooks for Recorder {
         // The status has the time of the observation, and a lease may expire later in the turn.
         let turn_ended = simulation.clock.now().civil;
         let posts = self.posts.borrow()[self.posted.get()..].to_vec();
-        let changes: Vec<String> = report
-            .entries
-            .iter()
-            .map(|stored| &stored.entry)
+        let entries = report.entries.iter().map(|stored| &stored.entry);
+        turns.retries.note(entries.clone(), now);
+        turns.retried = turns.retries.hosts(now).cloned().collect();
+        let changes: Vec<String> = entries
             .filter(|entry| !only_records_time(entry, &earlier_leases, turn_ended))
+            .filter(|entry| !turns.retries.explains(entry, now))
             .map(ToString::to_string)
             .chain(posts)
             .collect();
@@ -769,7 +778,14 @@ impl Hooks for Recorder {
             let until = report.status().at + left;
             let mut announced = turns.status.iter().chain([report.status()]);
             let is_avoided = !turns.unrest.is_empty() && last_half_hour_begins(report.status());
-            let goes_on = lately || is_avoided || announced.any(|status| changes_by(status, until));
+            // Retries of a wake never end, so only one that is too early for their usual pace
+            // postpones the end.
+            let changes = |status: &Status| {
+                is_busy(status, &turns.retried)
+                    || changes_by(status, until)
+                    || (!turns.unrest.is_empty() && retries_wake_by(status, until))
+            };
+            let goes_on = lately || is_avoided || announced.any(changes);
             if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
                 lasts += PUT_OFF;
                 turns.put_off += 1;
@@ -777,7 +793,7 @@ impl Hooks for Recorder {
             }
         }
 
-        if !report.published.status.operations.is_empty() {
+        if is_busy(report.status(), &turns.retried) {
             turns.busy = Some(now);
         }
         turns.count += 1;
@@ -817,11 +833,23 @@ fn only_records_time(entry: &Entry, earlier_leases: &LeasesByHost, now: Timestam
     }
 }
 
-/// Whether something is in progress, or a pause or a host's reason ends by `until`.
+/// Whether something is in progress, other than the wakes of the `retried` hosts.
+fn is_busy(status: &Status, retried: &[HostName]) -> bool {
+    status.operations.iter().any(|operation| !retried.contains(&operation.host))
+}
+
+/// Whether a failed wake is tried again by `until`.
+fn retries_wake_by(status: &Status, until: Timestamp) -> bool {
+    let failed_wakes = status.holds.iter().filter(|hold| hold.code == BlockCode::WakeFailing);
+    failed_wakes.filter_map(|hold| hold.until).any(|at| at <= until)
+}
+
+/// Whether any other pause, or a host's reason, ends by `until`.
 fn changes_by(status: &Status, until: Timestamp) -> bool {
-    let pauses = status.holds.iter().map(|hold| hold.until);
+    let others = status.holds.iter().filter(|hold| hold.code != BlockCode::WakeFailing);
+    let pauses = others.map(|hold| hold.until);
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
-    !status.operations.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
+    pauses.chain(reasons).flatten().any(|at| at <= until)
 }
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.

@@ -5,6 +5,7 @@ pub mod home;
 pub mod log;
 pub mod pace;
 pub mod ports;
+pub mod retries;
 pub mod running;
 pub mod sample;
 pub mod simulator;

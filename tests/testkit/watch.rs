@@ -321,8 +321,9 @@ fn all_held(status: &Status) -> bool {
     status.holds.iter().any(|hold| HOLD_ALL.contains(&hold.code.as_str()))
 }
 
-/// At the end: what is wanted but not done, without a reason.
-pub fn left_undone(status: &Status) -> Vec<String> {
+/// At the end: what is wanted but not done, without a reason. The wakes of the `retried` hosts
+/// have failed before, and are being tried again.
+pub fn left_undone(status: &Status, retried: &[HostName]) -> Vec<String> {
     if all_held(status) {
         return Vec::new();
     }
@@ -334,15 +335,16 @@ pub fn left_undone(status: &Status) -> Vec<String> {
     status
         .hosts
         .iter()
-        .filter(|host| undone(host) || late(host))
+        .filter(|host| undone(host) || (late(host) && !retried.contains(&host.name)))
         .map(|host| format!("{} is {} without a word why", host.name, host.state))
         .collect()
 }
 
 /// At the end: operations that are still open without a reason.
-pub fn never_ended(status: &Status) -> Vec<String> {
+pub fn never_ended(status: &Status, retried: &[HostName]) -> Vec<String> {
     let told = |host: &HostName| {
         all_held(status)
+            || retried.contains(host)
             || status.hosts.iter().any(|shown| shown.name == *host && !shown.holds.is_empty())
     };
 

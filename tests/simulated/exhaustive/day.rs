@@ -359,7 +359,7 @@ impl Life {
             self.broken.push(format!("it never comes to rest: {}", self.stirred.join("; ")));
         }
         let status = report.status();
-        self.broken.extend(watch::left_undone(status));
-        self.broken.extend(watch::never_ended(status));
+        self.broken.extend(watch::left_undone(status, &[]));
+        self.broken.extend(watch::never_ended(status, &[]));
     }
 }

@@ -9,6 +9,7 @@
 //! unsettled}`; `broken` counts by safety rule.
 
 mod cut;
+mod retries;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -53,6 +54,15 @@ fn main() {
         is_cut_to_the_rows_that_matter();
         Ok(())
     }));
+    trials.push(Trial::test("retries are told from a loop", || {
+        retries::are_told_from_a_loop();
+        Ok(())
+    }));
+    let hanging = Trial::test("machines that hang for good settle", || {
+        survives(retries::TWO_MACHINES_HANG, &Mutex::default())
+    });
+    // It is a long storm, so the sample leaves it out.
+    trials.push(hanging.with_ignored_flag(seeds == 1));
     trials.push(Trial::test("every kind of fault is drawn", every_kind_of_fault_is_drawn));
     trials.push(Trial::test("every two features meet", every_two_features_meet));
 
