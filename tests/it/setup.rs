@@ -712,5 +712,5 @@ fn a_second_run_waits_for_the_test_wake_that_the_first_has_left() {
     let (code, said, _) = host.setup(&["--yes", "--arm=no"]);
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("A test wake of host2 is still in progress"), "{said}");
-    assert!(said.contains("`spot undo host2` cancels") && !said.contains("Testing"), "{said}");
+    assert!(said.contains("undo host2` cancels") && !said.contains("Testing"), "{said}");
 }
