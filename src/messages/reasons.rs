@@ -127,11 +127,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("proving", "a test wake is running", "[spot undo {host}]"),
     ("frozen", "{by} froze it", "[spot unfreeze {host}]"),
-    (
-        "maintenance",
-        "it is in PVE's maintenance mode",
-        "`ha-manager crm-command node-maintenance disable {host}`",
-    ),
+    ("maintenance", "it is in PVE's maintenance mode", ""),
     ("emptying", "{by} drained it", "[spot undrain {host}]"),
     ("lease_rest", "{by} asked to turn it off", "[spot undo {host}]"),
     ("booked_off", "{by} booked it to be off", "[spot undo {host} --from now]"),

@@ -63,7 +63,7 @@ pub use savings::{PeriodSavings, Price, Savings, Thousandths};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 pub use sleepers::Sleepers;
-use spot_messages::{BlockCode, ReasonCode, Text, codes, remedy_for_reason, text};
+use spot_messages::{BlockCode, ReasonCode, Text, codes, text};
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
 use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, ObservationPart, Vmid};
 use spot_policy::Policy;
@@ -347,8 +347,10 @@ impl Status {
 }
 
 impl ReasonView {
-    fn of(host: &HostName, ReasonText { code, sentence, since, until }: ReasonText) -> ReasonView {
-        ReasonView { remedy: remedy_for_reason(&code, host), code, sentence, since, until }
+    fn of(host: &HostName, text: ReasonText) -> ReasonView {
+        let remedy = text.remedy(host);
+        let ReasonText { code, sentence, since, until, .. } = text;
+        ReasonView { code, sentence, remedy, since, until }
     }
 
     /// Whether this is a reason for the host to be off, such as `spot down`.

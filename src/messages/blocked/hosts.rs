@@ -86,7 +86,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "maintenance",
         "{host} is in PVE's maintenance mode; spot changes nothing there",
-        "`ha-manager crm-command node-maintenance disable {host}`",
+        "`ha-manager crm-command node-maintenance disable {node}`",
     ),
     (
         "hook_failed",

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, coded, phrase};
+use spot_messages::{ReasonCode, Text, coded, phrase, remedy_for_reason};
 use spot_model::{HostName, Vmid};
 
 use super::facts::Facts;
@@ -13,6 +13,7 @@ use super::pause::{ActivePause, pauses};
 use super::reason::{GuestScope, Reason};
 use super::time_off::{DelayedWindow, delayed_window};
 use super::{Rank, signal, ways};
+use crate::blocked;
 use crate::ledger::{Entry, HostRecord, Lease, PausedBy, Wants};
 
 /// Everything that decides whether one host is on.
@@ -51,11 +52,18 @@ pub struct ReasonText {
     pub sentence: String,
     pub since: Option<Timestamp>,
     pub until: Option<Timestamp>,
+    /// A remedy that needs more than the name of the host, unlike those of the codes.
+    own_remedy: Option<Text>,
 }
 
 impl ReasonText {
+    /// How to end this reason of `host`.
+    pub fn remedy(&self, host: &HostName) -> Text {
+        self.own_remedy.clone().unwrap_or_else(|| remedy_for_reason(&self.code, host))
+    }
+
     fn new((code, sentence): (&'static str, String)) -> ReasonText {
-        ReasonText { code: code.into(), sentence, since: None, until: None }
+        ReasonText { code: code.into(), sentence, since: None, until: None, own_remedy: None }
     }
 }
 
@@ -66,7 +74,7 @@ impl From<&Reason> for ReasonText {
             let end = format!("{end:.0}");
             sentence = phrase!(REASONS, "at_work/limit", use_of_guest = sentence, end);
         }
-        ReasonText { code, sentence, since: Some(since), until }
+        ReasonText { code, sentence, since: Some(since), until, own_remedy: None }
     }
 }
 
@@ -119,7 +127,7 @@ impl DesiredState {
         DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
-            left_alone: why_left_alone(facts, host).map(ReasonText::new),
+            left_alone: why_left_alone(facts, host),
             drained: drained.map(|hold| ReasonText::new(coded!(REASONS, "emptying", by = hold.by))),
             delayed_window: timed.and_then(|pause| delayed_window(facts, host, pause.until?)),
             pauses,
@@ -264,13 +272,14 @@ impl DesiredState {
     }
 }
 
-fn why_left_alone(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
+fn why_left_alone(facts: &Facts<'_>, host: &HostName) -> Option<ReasonText> {
     if let Some(hold) = facts.ledger.host(host).frozen() {
-        Some(coded!(REASONS, "frozen", by = hold.by))
+        Some(ReasonText::new(coded!(REASONS, "frozen", by = hold.by)))
     } else if facts.seen.in_maintenance.contains(host) {
-        Some(coded!(REASONS, "maintenance"))
+        let own_remedy = Some(blocked!("maintenance", host, node = facts.seen.node(host)).remedy);
+        Some(ReasonText { own_remedy, ..ReasonText::new(coded!(REASONS, "maintenance")) })
     } else if facts.policy.host(host).is_none() {
-        Some(coded!(REASONS, "unmanaged"))
+        Some(ReasonText::new(coded!(REASONS, "unmanaged")))
     } else {
         None
     }

@@ -80,7 +80,7 @@ fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("unknown_host", host));
     }
     if ctx.seen.in_maintenance.contains(host) {
-        blocked.push(blocked!("maintenance", host));
+        blocked.push(blocked!("maintenance", host, node = ctx.seen.node(host)));
     }
     if let Some(drain) = ctx.ledger.host(host).drained()
         && ctx.set_timer(drain.since + DRAIN_FORGOTTEN_AFTER).has_expired()

@@ -1,6 +1,6 @@
 //! Attributes the time in which a host is on to one cause, for the report of the week.
 
-use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
+use spot_messages::{BlockCode, ReasonCode, Text, text};
 use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
@@ -10,11 +10,11 @@ use crate::reasons::{Blocked, DesiredState, Reason, ReasonSource, ReasonText, bl
 /// The cause for which `host` is on now.
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
     match plan.main_reason(host, mode) {
-        MainReason::SetAside(ReasonText { code, sentence, .. }) => {
+        MainReason::SetAside(reason @ ReasonText { code, sentence, .. }) => {
             // Ending the freeze or the drain would save nothing while the host has reasons to be
             // on.
             let is_needed = plan.desired.get(host).is_some_and(DesiredState::wanted);
-            let remedy = if is_needed { Text::default() } else { remedy_for_reason(code, host) };
+            let remedy = if is_needed { Text::default() } else { reason.remedy(host) };
             cause(OnKind::LeftAlone, code.as_str(), sentence.clone(), remedy)
         }
         MainReason::Needed(reason) if reason.kind() == OnKind::Vote => cause_of_voter(plan, host),

@@ -25,14 +25,14 @@ pub(super) fn ha_allows_power_off(
     phase: DrainPhase,
 ) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
-        return blocked!("maintenance", host).lasting();
+        return blocked!("maintenance", host, node = ctx.seen.node(host)).lasting();
     }
 
     let subject = Subject { host, what: "the HA manager's view", code: BlockCode::Ha };
     judge_answer(ctx, Question::HaStatus, &subject, |answer| {
         let Answer::HaStatus(status) = answer else { return Ok(()) };
         if status.hosts.get(host).is_some_and(|state| state == "maintenance") {
-            return blocked!("maintenance", host).lasting();
+            return blocked!("maintenance", host, node = ctx.seen.node(host)).lasting();
         }
         no_ha_service_remains(ctx, host, status, phase)?;
         if status.armed(host) { armed_watchdog(ctx, host, phase) } else { Ok(()) }
