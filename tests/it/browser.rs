@@ -259,6 +259,15 @@ impl Browser {
         self.cropped_picture(clip, place).await;
     }
 
+    /// Takes a screenshot from the top of the page to the end of the element with this `id`.
+    async fn picture_down_to(&self, id: &str, place: &Path) {
+        let clip = format!(
+            "const end = scrollY + document.getElementById('{id}').getBoundingClientRect().bottom;
+             return {{ x: 0, y: 0, width: innerWidth, height: Math.round(end) + 14, scale: 1 }}"
+        );
+        self.cropped_picture(self.script(&clip).await, place).await;
+    }
+
     async fn cropped_picture(&self, clip: Value, place: &Path) {
         let params = json!({ "format": "png", "captureBeyondViewport": true, "clip": clip });
         let shot = self.chromium("Page.captureScreenshot", params).await;
@@ -1050,12 +1059,10 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
     browser.emulate(1280, "light").await;
     browser.goto(url).await;
     browser.until("document.getElementById('live').dataset.state === 'on'").await;
-    let clip = "const height = document.getElementById('summary').getBoundingClientRect().bottom;
-        return { x: 0, y: 0, width: innerWidth, height: Math.round(height) + 14, scale: 1 }";
-    browser.cropped_picture(browser.script(clip).await, &place.join("page.png")).await;
+    browser.picture_down_to("summary", &place.join("page.png")).await;
 
     book_some_days(browser, url).await;
-    browser.picture(&place.join("week.png")).await;
+    browser.picture_down_to("bookings", &place.join("week.png")).await;
 
     browser.emulate(PHONE, "dark").await;
     browser.goto(url).await;
