@@ -67,8 +67,10 @@ pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Time
             && cause.problem.needs_attention();
     }
 
-    // A failed wake that the warning about the sender has covered still explains what follows.
-    let is_covered = cause.lacks_sender && cause.explained.is_some() && cause.ended.is_none();
+    // A failed wake that the warning about the sender has covered still explains what follows. So
+    // does a host that is not ready because the quorum is lost.
+    let may_be_covered = cause.lacks_sender || cause.problem.code == BlockCode::NotReady;
+    let is_covered = may_be_covered && cause.explained.is_some() && cause.ended.is_none();
     (cause.is_open() || is_covered) && explains(cause, &symptom.problem, now)
 }
 

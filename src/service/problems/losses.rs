@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_model::HostName;
 use spot_planner::ledger::Presence;
 use spot_planner::plan::Plan;
-use spot_planner::reasons::{Facts, Urgency};
+use spot_planner::reasons::{Facts, Reason, ReasonSource, Urgency};
 use spot_planner::status::Severity;
 
 use super::expected::{lost_at, power_returned};
@@ -15,8 +15,8 @@ use crate::alerts::Alert;
 
 pub(super) struct Loss {
     is_by_power_cut: bool,
-    /// Whether the host is still wanted for a reason that it had at the loss.
-    is_missed: bool,
+    /// How much the host is missed, by the reasons that it had at the loss and still has.
+    severity: Severity,
     /// Whether it has got a further reason since.
     pub has_later_reason: bool,
     is_frozen: bool,
@@ -42,7 +42,14 @@ impl Loss {
         let noticed = record.since.max(returned)?;
         let desired = plan.desired.get(host);
         let reasons = || desired.into_iter().flat_map(|desired| &desired.reasons);
-        let has_earlier_reason = reasons().any(|reason| !reason.began_after(noticed));
+
+        // `spot` cannot tell what a host is needed for that is frozen or in no policy.
+        let severity = if desired.is_none() || record.is_frozen() {
+            Severity::Urgent
+        } else {
+            let earlier = reasons().filter(|reason| !reason.began_after(noticed));
+            earlier.map(severity_of).max().unwrap_or(Severity::Remark)
+        };
 
         // A host that must always be on, or is needed for its vote, is woken without a break. Its
         // next window causes no further wake, so only a person's request is news.
@@ -53,8 +60,7 @@ impl Loss {
 
         Some(Loss {
             is_by_power_cut: returned.is_some(),
-            // `spot` cannot tell what a host is needed for that is frozen or in no policy.
-            is_missed: has_earlier_reason || desired.is_none() || record.is_frozen(),
+            severity,
             has_later_reason,
             is_frozen: record.is_frozen(),
         })
@@ -78,8 +84,11 @@ impl Loss {
                 format!("spot tries to wake {host} if it is needed; if it stays off, switch it on");
             alert.remedy = remedy.into();
         }
-        if !self.is_missed {
-            alert.severity = Severity::Remark;
-        }
+        alert.severity = self.severity;
     }
+}
+
+/// A host that is wanted only for a guest that is stuck there is worth a warning, like that guest.
+fn severity_of(reason: &Reason) -> Severity {
+    if reason.source == ReasonSource::Fetch { Severity::Warning } else { Severity::Urgent }
 }
