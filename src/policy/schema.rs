@@ -245,7 +245,17 @@ mod tests {
             .is_some_and(|keys| keys.iter().any(|required| required == key))
     }
 
-    /// `SPOT_BLESS=1 cargo test --lib manual` updates it.
+    /// The keys that a table of the manual lists, without those of mappings inside.
+    fn outer_keys(table: &str) -> Vec<&str> {
+        table
+            .lines()
+            .filter_map(|row| row.split('`').nth(1))
+            .filter(|key| !key.contains('.'))
+            .collect()
+    }
+
+    /// The manual decides which table has a key. `SPOT_BLESS=1 cargo test --lib manual` fills in the
+    /// rest of its row.
     #[test]
     fn the_tables_of_the_manual_follow_from_the_rows() {
         let schema = schema();
@@ -265,13 +275,27 @@ mod tests {
             ("accept: [{ … }]", crate::AcceptedProblem::KEYS, &of("accept")["items"]),
         ] {
             let head = format!("| key of `{head}` | meaning | default |\n|---|---|---|\n");
-            let (before, after) = manual.split_once(&head).expect("a table of its own");
-            let old: usize = after
-                .split_inclusive('\n')
-                .take_while(|row| row.starts_with('|'))
-                .map(str::len)
-                .sum();
-            manual = format!("{before}{head}{}{}", rows(keys, schema, ""), &after[old..]);
+            let mut parts = manual.split(&head);
+            let mut rewritten = parts.next().expect("text before the tables").to_owned();
+            let mut documented = Vec::new();
+            for part in parts {
+                let table_length: usize = part
+                    .split_inclusive('\n')
+                    .take_while(|row| row.starts_with('|'))
+                    .map(str::len)
+                    .sum();
+                let (table, text) = part.split_at(table_length);
+                let listed = outer_keys(table);
+
+                rewritten += &format!("{head}{}{text}", rows(&listed, schema, ""));
+                documented.extend(listed);
+            }
+
+            let mut keys = keys.to_vec();
+            keys.sort_unstable();
+            documented.sort_unstable();
+            assert_eq!(documented, keys, "each key needs one row, in the table of its subject");
+            manual = rewritten;
         }
 
         if std::env::var_os("SPOT_BLESS").is_some() {

@@ -150,7 +150,7 @@ fn the_example_story_passes() {
     assert_story_passes(&blocks_of("docs/stories.md", "Stories", "yaml").concat());
 }
 
-fn assert_story_passes(story: &str) {
+pub fn assert_story_passes(story: &str) {
     let folder = tempfile::tempdir().expect("a directory");
     let file = folder.path().join("story.yaml");
     fs::write(&file, story).expect("written");

@@ -1,7 +1,9 @@
-//! The files that are generated from the program are up to date.
+//! The files that are generated from the program are up to date, and the examples of the
+//! reference are true.
 //!
-//! `SPOT_BLESS=1 cargo test --test it reference` writes them again.
+//! `SPOT_BLESS=1 cargo test --test it reference` writes those files again.
 
+mod policy_examples;
 mod problem_codes;
 
 use std::path::Path;

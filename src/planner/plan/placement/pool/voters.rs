@@ -10,8 +10,8 @@
 //! The choice is made in four steps, one file each:
 //!
 //! 1. `pool/stay.rs` foresees how long each host is on without a vote.
-//! 2. `cost` says what it costs to let that host have the vote. It is the list "Turns with the
-//!    vote" of `docs/reference/policy.md`.
+//! 2. `cost` says what it costs to let that host have the vote. It is the list "Which host stays
+//!    on for the quorum?" of `docs/reference/exceptions.md`.
 //! 3. `search` finds the cheapest set among the `candidates`.
 //! 4. `handover` says when a voter passes its vote on.
 //!

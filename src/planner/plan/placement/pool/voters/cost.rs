@@ -1,7 +1,7 @@
 //! What it costs to let a host that is on have the vote.
 //!
-//! This is the list "Turns with the vote" of `docs/reference/policy.md`, as far as it is about
-//! hosts that are on. Each case has an arm in [`vote_cost`] and a test below.
+//! This is the list "Which host stays on for the quorum?" of `docs/reference/exceptions.md`, as far
+//! as it is about hosts that are on. Each case has an arm in [`vote_cost`] and a test below.
 
 use crate::plan::placement::pool::stay::ExpectedStay;
 
