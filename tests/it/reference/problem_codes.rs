@@ -6,9 +6,9 @@ use spot_messages::{BLOCKED, BlockCode, MACHINES, REFUSALS, exactly};
 const INTRODUCTION: &str = "# Problem codes
 
 This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
-[`accept`](policy.md) silences one. Each is shown with its main message, whose capitals stand for names and causes.
+[`accept`](policy.md#accepted-problems) silences one. Each is shown with its main message, whose capitals stand for names and causes.
 A problem is reported once it has lasted for its delay. [Problems](problems.md) explains when it begins, which can
-itself take some time. `spot status` shows the remedy.
+itself take some time. `spot status` and the notification show the remedy for your case.
 ";
 
 const SILENT_CODES: &str = "
@@ -55,22 +55,72 @@ const DESCRIBED: [(BlockCode, &str); 22] = [
     (BlockCode::Unseen, "spot cannot read part of the cluster, so nothing is moved or powered off"),
 ];
 
+/// What to do about each urgent problem. The program's own remedy names the host and the cause.
+const REMEDIES: [(BlockCode, &str); 10] = [
+    (
+        BlockCode::AnotherSpot,
+        "Stop the other `spot`, or give it its own API token. This one continues 30 minutes after \
+         the last sign of it. After you have restored or replaced the journal, just wait that long.",
+    ),
+    (
+        BlockCode::ConfigRose,
+        "Switch the host on, and [copy corosync.conf to it](../troubleshooting.md#a-host-cannot-rejoin-the-cluster) \
+         from a host that stayed on.",
+    ),
+    (
+        BlockCode::GuestLeftPaused,
+        "After a migration, run `qm resume VMID`. After a hibernation the saved state is lost, so \
+         run `qm stop VMID && qm start VMID`. The log of the task in PVE shows the cause.",
+    ),
+    (
+        BlockCode::HostLost,
+        "Check the host's power, network cable and console, and restart it if it hangs. Do not \
+         start its guests elsewhere until you know that it is off, because they may still run.",
+    ),
+    (
+        BlockCode::NoQuorum,
+        "`spot quorum` shows whose votes are missing. Switch those hosts on, or repair their \
+         network. There are separate [steps for a dead host with the majority](../quorum.md#uneven-votes).",
+    ),
+    (
+        BlockCode::OutageHeld,
+        "`spot why HOST` shows what keeps the host on. End that, or shut the host down yourself \
+         before the battery is empty.",
+    ),
+    (
+        BlockCode::RescueImpossible,
+        "Switch on a host that has votes; `spot quorum` lists them. If you have shut it down or \
+         frozen it, `spot up HOST` or `spot unfreeze HOST` lets `spot` wake it.",
+    ),
+    (
+        BlockCode::RescueReported,
+        "Run `spot up HOST`. With `quorum: { rescue: wake }` in the policy, `spot` wakes such a \
+         host by itself.",
+    ),
+    (
+        BlockCode::PlugOff,
+        "Switch the plug on by its button or its app. `spot` keeps trying until the host has power.",
+    ),
+    (
+        BlockCode::Trouble,
+        "`spot status` and `journalctl -u spot` show the cause. If the journal cannot be written, \
+         free some space on its disk, and check the permissions of the state directory.",
+    ),
+];
+
 pub fn page() -> String {
     let sections = [
-        (Severity::Urgent, "Urgent"),
-        (Severity::Warning, "Warnings"),
-        (Severity::Remark, "Remarks"),
+        (Severity::Urgent, "Urgent", "| code | message | delay | remedy |\n|---|---|---|---|"),
+        (Severity::Warning, "Warnings", "| code | message | delay |\n|---|---|---|"),
+        (Severity::Remark, "Remarks", "| code | message | delay |\n|---|---|---|"),
     ];
 
     let mut page = INTRODUCTION.to_owned();
-    for (severity, heading) in sections {
+    for (severity, heading, columns) in sections {
         let mut rows: Vec<_> =
             BlockCode::KNOWN.iter().filter_map(|code| row(code, severity)).collect();
         rows.sort();
-        page += &format!(
-            "\n## {heading}\n\n| code | message | delay |\n|---|---|---|\n{}",
-            rows.concat()
-        );
+        page += &format!("\n## {heading}\n\n{columns}\n{}", rows.concat());
     }
     page += "\nA refusal of the [safety check](../safety.md) also becomes a remark after a day, with its own code.\n";
 
@@ -86,7 +136,18 @@ fn row(code: &BlockCode, severity: Severity) -> Option<String> {
     let alert = code.definition().alert.filter(|alert| alert.severity == severity)?;
     let delay = if alert.after.is_zero() { "none".to_owned() } else { exactly(alert.after) };
 
-    Some(format!("| `{}` | {} | {delay} |\n", code.as_str(), message(code)))
+    let remedy =
+        if severity == Severity::Urgent { format!(" {} |", remedy(code)) } else { String::new() };
+
+    Some(format!("| `{}` | {} | {delay} |{remedy}\n", code.as_str(), message(code)))
+}
+
+fn remedy(code: &BlockCode) -> &'static str {
+    let (_, remedy) = REMEDIES
+        .iter()
+        .find(|(urgent, _)| urgent == code)
+        .unwrap_or_else(|| panic!("{} is urgent, and needs a line in REMEDIES", code.as_str()));
+    remedy
 }
 
 fn message(code: &BlockCode) -> String {
