@@ -26,12 +26,13 @@ section! {
     pub struct GuestRule {
         /// The guests that this rule applies to; all given properties must match.
         "match" matches: Match = MATCH, Match::default(), needs MATCH_HELP;
-        /// The guest runs on the first of these hosts that is ready and was switched on for running
-        /// guests, for example by its schedule or by `spot up`.
+        /// Hosts in order of preference. The guest runs on the first that is on and ready, unless
+        /// that host is on only for a job such as a backup.
         "prefer" prefer: Vec<HostName> = HOSTS, Vec::new();
         /// What happens when its host sleeps and no host of `prefer` is on: `migrate` (any other
         /// host), `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what
-        /// happens if PVE refuses that.
+        /// happens if PVE refuses that. The default is `keep-awake` with `pinned`, and `shutdown`
+        /// with `preemptible`.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
         /// With `wait`, or with the keys below, the guest is not shut down, hibernated or moved by
         /// a restart while it is in use. With `ignore`, the guest does not count as in use, however
@@ -40,13 +41,13 @@ section! {
         /// The guest is never moved. Its host stays on while it runs, unless `otherwise` lets spot
         /// shut it down or hibernate it.
         "pinned" pinned: bool = FLAG, false;
-        /// A container may be moved by a restart. If such a move fails, spot waits a day before it
-        /// tries again.
+        /// A container may migrate in restart mode: it is shut down, moved and started again. If
+        /// that fails, spot waits a day before it tries again.
         "restart" restart: bool = FLAG, false;
-        /// Whether a guest with local disks may migrate: `replicated` (it moves only to hosts with
-        /// a replica), `move`, `stay`.
+        /// Whether a guest with local disks may migrate: `replicated` (only to hosts with a
+        /// replica), `move` (its disks are copied) or `stay` (never).
         "local_disks" local_disks: LocalDisks = word::<LocalDisks>(), LocalDisks::Replicated;
-        /// Guests with the same value run on different hosts.
+        /// The name of a group. The guests of one group run on different hosts.
         "apart" apart: Option<String> = GROUP, None;
         /// When spot sees a magic packet for the guest's MAC address, it wakes the host and starts
         /// the guest.
@@ -107,7 +108,7 @@ impl GuestRule {
 section! {
     /// The guests of a rule. All specified properties must match.
     pub struct Match {
-        /// Numbers of guests.
+        /// A VMID, or a list of VMIDs.
         "vmid" vmids: Option<BTreeSet<Vmid>> = VMIDS, None;
         /// A tag.
         "tag" tag: Option<String> = TAG, None;

@@ -54,12 +54,13 @@ section! {
         /// A wake counts as failed if the host is not up after this time. Servers take 2 to 5
         /// minutes.
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
-        /// Windows in which its schedule does not wake it. `spot up` still does.
+        /// Quiet hours, written like the windows of `run`, in which its schedule does not wake it.
+        /// `spot up` still does.
         "quiet" quiet: Vec<Window> = WINDOWS, Vec::new();
         /// If you switch the host on or off outside spot, for example by its power button, spot
         /// returns it to the state that the policies ask for.
         "enforce" enforce: bool = FLAG, false;
-        /// A magic packet for it, from any sender, keeps it on as `spot up` does.
+        /// A Wake-on-LAN packet that any other device sends to this host counts as `spot up`.
         "knock" knock: bool = FLAG, false;
         /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
         "upkeep" upkeep: bool = FLAG, false;
@@ -72,6 +73,7 @@ section! {
         /// quorum. Wakes for windows, requests and backups do not count towards this limit.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
         /// Activities that delay the host's power-off; set one to `false` to have spot ignore it.
+        /// Among them, `stay_tag` means a guest with the tag `spot-stay`.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
         /// The host stays on while one of these checks of `spot.yaml` reports that it is in use.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
@@ -143,7 +145,7 @@ section! {
 section! {
     /// A password that stays out of git.
     struct Password {
-        /// The name of the credential.
+        /// The name of the credential that holds this password.
         "credential" credential: String = CREDENTIAL_NAME, String::new(), needs PASSWORD_HELP;
     }
 }

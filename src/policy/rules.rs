@@ -63,7 +63,7 @@ section! {
 section! {
     /// A window around PVE's backup jobs.
     pub struct ForBackups {
-        /// The storage that the jobs write to.
+        /// The storage that the jobs write to. Write one entry for each storage.
         "storage" storage: String = STORAGE, String::new(),
             needs "write `{ storage: pbs, before: 10m }`";
         /// How long before a backup job the hosts must be on.

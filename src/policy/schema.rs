@@ -224,7 +224,7 @@ mod tests {
                 help += &format!(" They are {}.", names.join(", "));
             }
             let default = match &said["default"] {
-                Value::Null if path.is_empty() && required(schema, key) => "required".to_owned(),
+                Value::Null if required(schema, key) => "required".to_owned(),
                 Value::Null => String::new(),
                 Value::String(text) if text.contains(|c: char| c.is_ascii_digit()) => text.clone(),
                 Value::String(word) => format!("`{word}`"),
