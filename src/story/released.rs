@@ -349,8 +349,9 @@ fn what_version_0_6_0_left_in_force_is_in_force_again() {
     }
 }
 
-/// What the journals of 0.7.0 and 0.8.0 have in common, and what is only in one of them.
-fn assert_recent_state(own: &[&str], status: &Status, ledger: &Ledger) {
+/// What the journals since 0.7.0 have in common. `own` and the bookings in `skips` are only in this
+/// one.
+fn assert_recent_state(own: &[&str], skips: &[&str], status: &Status, ledger: &Ledger) {
     let common = [
         "host2 awake for phone until 2030-05-01T12:00:00Z: music",
         "ledger: host2 has 3 leases",
@@ -379,7 +380,7 @@ fn assert_recent_state(own: &[&str], status: &Status, ledger: &Ledger) {
     assert_in_force(expected, status, ledger);
 
     let moved = "host13 on for anna from 2030-07-02T10:00:00Z until 2030-07-02T12:00:00Z";
-    assert_eq!(booked(status), [&BOOKED[..], &[moved]].concat());
+    assert_eq!(booked(status), [&BOOKED[..1], skips, &BOOKED[1..], &[moved]].concat());
 
     assert_eq!(started_on_request(status), [208, 209, 222, 224, 230, 231]);
     assert!(ledger.guest(Vmid(228)).runs_for_backup());
@@ -402,7 +403,7 @@ fn what_version_0_7_0_left_in_force_is_in_force_again() {
         "host3 awake for ben (job 76170504) until 2030-01-07T08:00:21.692006856Z: sh",
         "host8 awake for 127.0.0.1 until 2030-11-03T06:04:45.412875775Z, guest 208: games",
     ];
-    assert_recent_state(&own, &status, &ledger);
+    assert_recent_state(&own, &[], &status, &ledger);
 
     let problems = [
         ("backup_hibernated", "2030-01-07T04:14:39.900677646Z", false),
@@ -425,7 +426,7 @@ fn what_version_0_8_0_left_in_force_is_in_force_again() {
         "guest 236 will be started again: shut_down",
         "guest 237 will be started again: shut_down",
     ];
-    assert_recent_state(&own, &status, &ledger);
+    assert_recent_state(&own, &[], &status, &ledger);
 
     let problems = [
         ("backup_hibernated", "2030-01-07T04:14:25.244274455Z", false),
@@ -435,6 +436,35 @@ fn what_version_0_8_0_left_in_force_is_in_force_again() {
         ("scrub_overdue", "2030-01-07T04:59:46.501441226Z", true),
         ("token_expires", "2030-01-07T04:14:25.244274455Z", false),
         ("zfs_suspended", "2030-01-07T05:15:18.731714645Z", false),
+    ];
+    assert_problems_are_open(&status, &problems);
+}
+
+#[test]
+fn what_version_0_9_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("10");
+
+    let own = [
+        "host3 awake for ben (job 86345076) until 2030-01-07T07:59:09.530227865Z: sh",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:03:36.544543954Z, guest 208: games",
+        "guest 234 will be started again: shut_down",
+        "guest 236 will be started again: shut_down",
+        "guest 237 will be started again: shut_down",
+    ];
+    let skips = [
+        "host17 off for anna from 2030-01-08T06:00:00Z until 2030-01-08T06:30:00Z",
+        "host17 off for ben from 2030-01-09T06:00:00Z until 2030-01-09T06:30:00Z",
+    ];
+    assert_recent_state(&own, &skips, &status, &ledger);
+
+    let problems = [
+        ("backup_hibernated", "2030-01-07T04:14:22.818237515Z", false),
+        ("backup_stops_guest", "2030-01-07T05:45:25.087500381Z", false),
+        ("certificate_ends", "2030-01-07T04:18:19.149626744Z", false),
+        ("not_sent", "2030-01-07T04:15:01.924596404Z", false),
+        ("scrub_overdue", "2030-01-07T04:57:42.636383115Z", true),
+        ("token_expires", "2030-01-07T04:14:22.818237515Z", false),
+        ("zfs_suspended", "2030-01-07T05:15:11.06305988Z", false),
     ];
     assert_problems_are_open(&status, &problems);
 }
