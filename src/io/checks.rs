@@ -213,12 +213,11 @@ async fn get(url: &str, within: Duration) -> Result<bool, String> {
     };
 
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;
-    let response = client.get(url).send().await.map_err(describe)?;
-    match response.status().as_u16() {
+    let status = client.get(url).send().await.map_err(describe)?.status().as_u16();
+    match status {
         200 => Ok(true),
         204 => Ok(false),
         404 => Err("its URL answered 404: there is nothing at this address".into()),
-        300..400 => Err(format!("its URL answered {}", http::status_of(&response))),
         other => Err(format!("its URL answered {other}, which is neither 200 nor 204")),
     }
 }

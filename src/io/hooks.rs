@@ -230,11 +230,8 @@ async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {
     let client = http::client(Proxy::FromEnvironment).timeout(limit).build().map_err(failed)?;
     let body = serde_json::json!({ "host": run.host, "hook": run.point }).to_string();
     let request = client.post(url).header("content-type", "application/json").body(body);
-    let response = request.send().await.map_err(failed)?;
-    if response.status().is_success() {
-        return Ok(());
-    }
-    Err(format!("its URL answered {}", http::status_of(&response)))
+    let status = request.send().await.map_err(failed)?.status();
+    if status.is_success() { Ok(()) } else { Err(format!("its URL answered {status}")) }
 }
 
 #[cfg(test)]

@@ -39,7 +39,8 @@ pub fn cause(error: reqwest::Error) -> String {
     describe(&error.without_url())
 }
 
-/// The status of a response for a message. For a redirect to another server it names that server.
+/// The status of a response for a message. For a redirect to another server it names that server,
+/// so it is not for hooks, checks and notifications, whose host name may itself be the secret.
 pub fn status_of(response: &reqwest::Response) -> String {
     let status = response.status();
     let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use spot_backend::{Clock, RealClock, WorkGuard};
-use spot_io::http::{Proxy, USER_AGENT, cause, client, status_of};
+use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_io::request_log::{logged, ok};
 use spot_messages::BlockCode;
 use spot_planner::blocked;
@@ -61,7 +61,7 @@ pub(super) async fn call(
         let request = async {
             match client.get(dead_man.url.reveal()).send().await {
                 Ok(answer) if answer.status().is_success() => Ok(()),
-                Ok(answer) => Err(format!("it responds with {}", status_of(&answer))),
+                Ok(answer) => Err(format!("it responds with {}", answer.status())),
                 Err(why) => Err(cause(why)),
             }
         };

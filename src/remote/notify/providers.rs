@@ -15,7 +15,7 @@ use ring::digest;
 use serde_json::json;
 use spot_backend::Secret;
 use spot_backend::connection_error::describe;
-use spot_io::http::{Proxy, USER_AGENT, cause, client, status_of};
+use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_io::request_log::{logged, ok};
 
 use super::{Notice, Severity};
@@ -266,7 +266,7 @@ async fn post(
         status if status.is_client_error() && !is_temporary => {
             Err(SendError::Permanent(format!("it responds with {status}")))
         }
-        _ => Err(SendError::Temporary(format!("it responds with {}", status_of(&response)))),
+        status => Err(SendError::Temporary(format!("it responds with {status}"))),
     }
 }
 
