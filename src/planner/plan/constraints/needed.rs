@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::{HostName, ObservedTask, TaskKind, Vmid};
 
@@ -14,6 +15,7 @@ use super::inhibit::served::{judge_other_mounts, storage_user};
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_run_out_of_reach;
 use super::rules::running_tasks;
+use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
@@ -184,6 +186,10 @@ fn is_backup_without_job(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     let backups = &ctx.ledger.backups;
     let Some(backup) = backups.running.get(&task.upid) else { return true };
     let runs = backups.runs_of(backup);
+    if earlier_tasks_of_runs(ctx, backup, &runs) >= runs.len() {
+        return true;
+    }
+
     let mut due_jobs = backups.jobs.iter().filter(|job| runs.iter().any(|(id, _)| *id == job.id));
 
     // The task of a single guest bears its number, and belongs to no job that leaves it out.
@@ -191,6 +197,23 @@ fn is_backup_without_job(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     !due_jobs.any(|job| {
         guest.is_none_or(|guest| job.covers(&task.host, guest.vmid, guest.pool.as_deref()))
     })
+}
+
+/// How many tasks on the host of `backup` began before it, and fit one of these `runs` too. A run has
+/// only one task on each host.
+fn earlier_tasks_of_runs(
+    ctx: &PlanContext<'_>,
+    backup: &RunningBackup,
+    runs: &[(String, Timestamp)],
+) -> usize {
+    ctx.seen
+        .tasks
+        .iter()
+        .filter(|task| task.kind == TaskKind::Backup && task.host == backup.host)
+        .filter(|task| task.started < backup.started)
+        .map(|task| RunningBackup { started: task.started, ..backup.clone() })
+        .filter(|earlier| ctx.ledger.backups.runs_of(earlier).iter().any(|run| runs.contains(run)))
+        .count()
 }
 
 fn is_unmounted(
