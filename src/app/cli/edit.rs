@@ -91,6 +91,9 @@ pub async fn edit(config: &ConfigPath, args: &EditArgs, yes: bool) -> anyhow::Re
             if dialog.has_left_editor_open() || draft.differs_from(&file.original) {
                 let kept = hints::quoted(&draft.path().to_string_lossy());
                 output::remark(&format!("Your text is kept in {}", escaped(&kept)));
+            } else if let Some(directory) = draft.directory_with_rescue_copy() {
+                let kept = hints::quoted(&directory.to_string_lossy());
+                output::remark(&format!("The editor has left its own files in {}", escaped(&kept)));
             } else {
                 draft.remove();
             }

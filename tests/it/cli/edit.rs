@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, symlink};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use nix::unistd::geteuid;
 use serde_json::Value;
@@ -178,6 +178,21 @@ fn a_text_that_is_not_saved_is_kept() {
         assert!(kept_text(&said).contains(kept), "{said}");
         assert_eq!(desk.read(FILE), POLICY);
     }
+}
+
+#[test]
+fn the_rescue_copy_of_an_editor_that_fails_is_kept() {
+    let desk = Desk::new();
+    desk.write("editor", "echo rescued >\"$1.save\"; echo editing; read -r _; exit 1");
+
+    let (code, said) = answered(desk.edit("sh editor", "policies"), "editing", "");
+
+    assert_eq!(code, 1, "{said}");
+    let (_, rest) = said.split_once("its own files in ").expect(&said);
+    let directory = Path::new(rest.lines().next().expect("a path").trim());
+    let name = Path::new(FILE).file_name().expect("a name").display();
+    let rescued = fs::read_to_string(directory.join(format!("{name}.save")));
+    assert_eq!(rescued.expect("it is still there"), "rescued\n");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! with [`Interrupted`], so that the command can still say where the user's text is.
 
 use std::io::{IsTerminal, stdin};
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 
 use anyhow::Context;
@@ -52,6 +53,8 @@ impl Dialog {
             }
         };
 
+        // A hangup can end the shell around the editor before the editor has written its rescue copy.
+        self.has_left_editor_open = status.signal().is_some();
         self.signals.skip_pending().await;
         self.editor.ensure_success(status)
     }

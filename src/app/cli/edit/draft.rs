@@ -53,6 +53,12 @@ impl Draft {
         self.read().map_or_else(|_| self.path.exists(), |text| text != original)
     }
 
+    /// The directory of the draft, if the editor has left a swap file or a rescue copy there.
+    pub fn directory_with_rescue_copy(&self) -> Option<&Path> {
+        let mut entries = fs::read_dir(&self.directory).ok()?.flatten();
+        entries.any(|entry| entry.path() != self.path).then_some(&self.directory)
+    }
+
     pub fn remove(self) {
         // What cannot be removed is private, and in a directory that the system cleans up.
         let _ = fs::remove_dir_all(self.directory);
