@@ -145,6 +145,16 @@ pub fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
 }
 
+/// When a UPS reported the end of the outage in which a host was `lost`. An outage that began later
+/// does not explain that loss.
+pub fn mains_back_after_loss(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
+    battery_times(facts.policy, facts.ledger, facts.seen)
+        .filter(|time| time.from.is_none_or(|from| from <= lost + READINGS_DIFFER_BY))
+        .filter_map(|time| time.until)
+        .filter(|back| lost <= *back)
+        .max()
+}
+
 /// Whether the power has returned since a host was `missed`, as the boot of an always-on host or of
 /// the machine of `spot` shows. If the service missed the host right after its own start, that boot
 /// came a few minutes earlier, and still counts.

@@ -2,7 +2,8 @@
 //!
 //! The problems that the absence of such a host causes are raised only if it is not back in time.
 //! So is a loss of quorum that its return will end. The times follow from the journal alone, so
-//! neither a further wake nor a restart of the service begins them anew.
+//! neither a further wake nor a restart of the service begins them anew. A beginning in the future
+//! shows that the clock was set back, and ends the wait instead of prolonging it.
 
 use std::collections::BTreeMap;
 
@@ -80,7 +81,7 @@ pub(super) fn may_apply(ledger: &Ledger) -> bool {
 /// The journal dates the end of an outage anew with each important host that boots, so the first
 /// boot since the loss counts.
 pub(super) fn power_returned(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
-    let reports = [facts.ledger.power_back, outage::mains_reported_back(facts)];
+    let reports = [facts.ledger.power_back, outage::mains_back_after_loss(facts, lost)];
     let reported = reports.into_iter().flatten().filter(|back| lost <= *back).min()?;
 
     let boots = facts.ledger.hosts.values().filter_map(|record| record.booted);
@@ -111,7 +112,6 @@ fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
         None => facts.ledger.power_back.filter(|back| Some(*back) <= failed_wake(record))?,
     };
 
-    // A return in the future shows that the clock was set back, which must not prolong the wait.
     if facts.now < returned || outage::is_on_battery(facts, host) {
         return None;
     }
@@ -129,7 +129,8 @@ fn after_planned_reboot(facts: &Facts<'_>, here: &Here, host: &HostName) -> Opti
     let is_own_host = matches!(here, Here::Host(own) if own == host);
     let restarted = facts.ledger.started.filter(|started| is_own_host && off.at <= *started);
     let left = record.drained().map(|_| off.gone.unwrap_or(off.at));
-    Some(restarted.or(left)? + facts.policy.host(host)?.boot_within)
+    let since = restarted.or(left).filter(|since| *since <= facts.now)?;
+    Some(since + facts.policy.host(host)?.boot_within)
 }
 
 /// Without a cluster, a reboot looks like a crash. The time for it counts from the last response.
@@ -138,7 +139,8 @@ fn after_possible_reboot(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp
     if facts.seen.standalone.is_none() || record.presence() != Presence::Lost {
         return None;
     }
-    Some(record.since? - LOST_AFTER + REBOOT_GRACE)
+    let since = record.since.filter(|since| *since <= facts.now)?;
+    Some(since - LOST_AFTER + REBOOT_GRACE)
 }
 
 /// Whether a host that is not `expected` has HA guests. Without quorum, the watchdog resets it after
