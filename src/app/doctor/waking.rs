@@ -63,7 +63,10 @@ async fn check_mac(
         if !host.can_wake() {
             results.fault(
                 format!("{name} has no `mac` in its policy, so it can never be woken"),
-                format!("add `mac:` to {name}; while it is on: ssh root@{name} ip -br link"),
+                format!(
+                    "add `mac:` to {name}; while it is on: ssh root@{} ip -br link",
+                    doctor.seen.node(name)
+                ),
             );
             results.covers((BlockCode::NoMac, name));
         }
@@ -399,7 +402,7 @@ fn check_test_wake(
         findings.start("wake_proven", format!("the entries about {name} in spot's history"));
 
     let test = format!("spot test-wake {name}");
-    let enable_and_test = how_to_enable_and_test(name, interface, &test);
+    let enable_and_test = how_to_enable_and_test(name, doctor.seen.node(name), interface, &test);
     match WakeProof::of(host, record) {
         WakeProof::Declared => results.good(format!(
             "{name} can be woken, according to its policy (`wake: {{ proven: true }}`)"
@@ -423,7 +426,12 @@ fn check_test_wake(
     }
 }
 
-fn how_to_enable_and_test(name: &HostName, interface: Option<&str>, test: &str) -> String {
+fn how_to_enable_and_test(
+    name: &HostName,
+    node: &str,
+    interface: Option<&str>,
+    test: &str,
+) -> String {
     let Some(interface) = interface else {
         return format!(
             "enable Wake-on-LAN for its NIC and in its firmware, then test it:\n    {test}\n\
@@ -432,7 +440,7 @@ fn how_to_enable_and_test(name: &HostName, interface: Option<&str>, test: &str) 
     };
     format!(
         "enable Wake-on-LAN on its NIC, now and after every boot, then test it:\n    \
-        ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
+        ssh root@{node} ethtool -s {interface} wol g\n    {test}\n\
         In /etc/network/interfaces, add under `iface {interface}` the line `post-up \
         /usr/sbin/ethtool -s $IFACE wol g`. A NIC outside any bridge also needs the line \
         `auto {interface}`. The firmware must allow waking by network, too."
