@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 use spot_model::{HostName, Mac};
 
 use super::calendar::{Except, Window};
+use super::duration_words::length;
 
 pub(super) trait Describe {
     /// For an optional value that is not given.
@@ -85,16 +86,4 @@ impl Describe for u64 {
     fn describe(&self) -> String {
         format!("{} MB/s", self / 1_000_000)
     }
-}
-
-/// `45 s`, `30 min`, `2 h`, `1 h 30 min`: as precise as policy files.
-pub(super) fn length(length: Duration) -> String {
-    let seconds = length.as_secs();
-    let parts = [(seconds / 3600, "h"), (seconds / 60 % 60, "min"), (seconds % 60, "s")];
-    let parts: Vec<String> = parts
-        .iter()
-        .filter(|(count, _)| *count > 0)
-        .map(|(count, unit)| format!("{count} {unit}"))
-        .collect();
-    if parts.is_empty() { "0 s".into() } else { parts.join(" ") }
 }

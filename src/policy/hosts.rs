@@ -23,7 +23,8 @@ use super::patterns::{
 use super::scalars::{self, ValueError};
 use super::windows::WINDOWS;
 use super::{BusyWhen, Inhibitor, MemoryReserve, Serves, WakeAhead};
-use crate::describe::{Describe, Keyword, impl_describe, length};
+use crate::describe::{Describe, Keyword, impl_describe};
+use crate::duration_words::length;
 
 section! {
     /// The settings of one host.

@@ -14,7 +14,8 @@ use super::keys::{Notation, Section, nested, section, value};
 use super::notations::SOME_LENGTH;
 use super::patterns::{BANDWIDTH, SOME_SHARE};
 use super::scalars::{self, ValueError};
-use crate::describe::{Describe, length};
+use crate::describe::Describe;
+use crate::duration_words::length;
 
 const CPU_HELP: &str = "write 1 to 100 percent, such as `5%`";
 const TRAFFIC_HELP: &str = "write bytes or bits a second, such as `20 kB/s` or `1 Mbit/s`";

@@ -19,6 +19,7 @@ pub mod crontab;
 mod cross_checks;
 mod describe;
 mod dialects;
+mod duration_words;
 mod frame;
 mod guessed_keys;
 mod guests;

@@ -4,7 +4,8 @@ use jiff::Zoned;
 use spot_messages::list;
 
 use crate::calendar::Window;
-use crate::describe::{Describe, length};
+use crate::describe::Describe;
+use crate::duration_words::length;
 use crate::{ForBackups, Rule};
 
 /// More exceptions than this are only counted.

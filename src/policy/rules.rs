@@ -15,7 +15,8 @@ use super::notations::{HOSTS, LENGTH, STORAGE, section as mapping};
 use super::patterns::{dates, defined, one_or_more, with};
 use super::scalars;
 use super::windows::RUN;
-use crate::describe::{Describe, length};
+use crate::describe::Describe;
+use crate::duration_words::length;
 use crate::rest_when::{REST_WHEN, RestWhen};
 use crate::when_full::{WHEN_FULL, WhenFull};
 

@@ -10,7 +10,8 @@ use super::keys::{Notation, Section, section, value};
 use super::notations::{HOSTS, SOME_LENGTH};
 use super::patterns::{FULL_SHARE, with};
 use super::scalars::{self, ValueError};
-use crate::describe::{Describe, length};
+use crate::describe::Describe;
+use crate::duration_words::length;
 
 const HELP: &str = "write `{ hosts: [host1], memory: 85%, cpu: 80%, for: 5m }`";
 

@@ -112,7 +112,6 @@ mod pci;
 pub mod power;
 pub mod qemu;
 pub mod random_faults;
-mod replication;
 pub mod rhythm;
 pub mod rights;
 pub mod script;

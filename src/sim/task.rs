@@ -8,6 +8,7 @@ mod backup;
 mod bulk_actions;
 mod guest_power;
 mod migration;
+pub(crate) mod replication;
 
 use std::ops::ControlFlow;
 use std::sync::OnceLock;

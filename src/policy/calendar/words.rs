@@ -5,7 +5,7 @@ use jiff::civil::{Date, date};
 
 use super::{Close, Except, Window};
 use crate::crontab::clock;
-use crate::describe::length;
+use crate::duration_words::length;
 
 /// A shorter window is described by the time of its end, which then needs no day.
 const DAY: SignedDuration = SignedDuration::from_hours(24);

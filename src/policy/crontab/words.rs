@@ -4,7 +4,7 @@ use jiff::civil::Time;
 use spot_messages::list;
 
 use super::{Crontab, FIELDS, WEEKDAY, has, time};
-use crate::describe::length;
+use crate::duration_words::length;
 
 /// More times of day than this are summarised.
 const LISTED_TIMES: u32 = 4;

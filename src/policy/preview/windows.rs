@@ -11,7 +11,7 @@ use spot_messages::list;
 use spot_model::HostName;
 
 use crate::calendar::{Opening, Window};
-use crate::describe::length;
+use crate::duration_words::length;
 use crate::{Policy, Rule};
 
 /// Windows are compared this far ahead.

@@ -5,7 +5,7 @@ use spot_model::{GuestKind, HostName};
 
 use super::{Answer, RequestContext, ResponseData, failed};
 use crate::guests::Guest;
-use crate::replication::{FailedRun, ReplicationJob};
+use crate::task::replication::{FailedRun, ReplicationJob};
 use crate::world::World;
 
 /// The schedule of every job, and the time between two of its runs.

@@ -6,11 +6,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Vmid};
 
+use super::replication::FailedRun;
 use super::{
     Caller, EXIT_OK, InjectedFailure, MigrationCopy, SHORT, Step, Task, TaskAction, TaskId,
 };
 use crate::guests::{Guest, GuestRunState, HaRequested};
-use crate::replication::FailedRun;
 use crate::world::World;
 
 /// A migration locks its guest this long after the request (recorded).
