@@ -176,6 +176,18 @@ fn a_power_cut_that_needs_nobody_is_worth_one_remark() {
 }
 
 #[test]
+fn the_remark_about_a_power_cut_waits_for_a_host_that_is_needed_by_now() {
+    let story = "a-window-opens-during-a-power-cut";
+    let remarks = lines(story, "every host that is needed is on again");
+    let arrivals = lines(story, "host2 is up");
+
+    let ([(remarked, _)], [(arrived, _)]) = (&remarks[..], &arrivals[..]) else {
+        panic!("{remarks:?} {arrivals:?}")
+    };
+    assert!(arrived <= remarked, "{remarks:?} {arrivals:?}");
+}
+
+#[test]
 fn a_crash_is_not_called_a_power_cut() {
     assert_eq!(lines("a-host-that-is-lost-and-woken-at-once-is-reported", "power cut"), []);
 }

@@ -77,10 +77,13 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
 
     let awaits_a_host = facts.ledger.hosts.iter().any(|(host, record)| {
         // A host that its UPS has shut down counts as off, and returns only if it is needed.
-        let stays_off = record.presence() == Presence::Off
-            && plan.desired.get(host).is_none_or(|desired| !desired.wanted());
+        let is_needed = plan.desired.get(host).is_some_and(|desired| desired.wanted());
+        let stays_off = record.presence() == Presence::Off && !is_needed;
         let is_reported = reports.iter().any(|(reported, _)| *reported == host);
-        lost_at(record).is_some() && !stays_off && !is_reported
+        let is_lost = lost_at(record).is_some() && !stays_off;
+        // A host that slept through the power cut may be needed by now.
+        let is_waking = is_needed && facts.ledger.waking(host).is_some();
+        (is_lost || is_waking) && !is_reported
     });
     if awaits_a_host || !status.is_complete() || status.quorate != Some(true) {
         return Stage::AwaitingHosts;
