@@ -10,7 +10,7 @@ pub(super) mod machines;
 pub mod migratable;
 pub(super) mod needed;
 pub(super) mod needs;
-mod out_of_reach;
+pub(super) mod out_of_reach;
 pub(super) mod pci_cards;
 pub(super) mod processor;
 mod replication;

@@ -8,7 +8,7 @@ use crate::plan::context::PlanContext;
 use crate::reasons::{Guest, outage};
 
 /// A host that is lost for longer has probably failed, and must not keep another on for ever.
-const NETWORK_BREAK_AT_MOST: Duration = Duration::from_mins(30);
+pub(in crate::plan) const NETWORK_BREAK_AT_MOST: Duration = Duration::from_mins(30);
 
 /// Whether `guest` may have gone on running through a break in the network. A battery does not last
 /// long enough to find that out.

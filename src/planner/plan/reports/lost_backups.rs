@@ -17,6 +17,7 @@ use super::missed_backups::{BEGINS_WITHIN, relies_on, sleeps_with_storage};
 use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
 use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
+use crate::plan::constraints::out_of_reach::NETWORK_BREAK_AT_MOST;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, Guest, blocked, paused};
@@ -249,7 +250,10 @@ impl<'a> Run<'a> {
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
         let is_open = !has_begun && (job.repeats || is_unknown);
-        if is_open || ctx.set_timer(record.since? + ALL_BEGUN_WITHIN).is_running() {
+        // A backup goes on through a break in the network.
+        let may_go_on = has_begun && record.is_out_of_reach();
+        let wait = if may_go_on { NETWORK_BREAK_AT_MOST } else { ALL_BEGUN_WITHIN };
+        if is_open || ctx.set_timer(record.since? + wait).is_running() {
             return None;
         }
 
