@@ -93,8 +93,11 @@ impl<'a> CommandForecast<'a> {
     /// When `host` would have gone off without a request that ends at `until`, if that request
     /// extends nothing.
     pub(super) fn unextended_end(&self, host: &HostName, until: Timestamp) -> Option<Timestamp> {
-        let end = hours_of(self.before, host)?.power_off_after(self.now()).earliest;
-        (end < self.outlook.end() && extends_nothing(self.now(), end, until)).then_some(end)
+        let outlook = Outlook::of(self.before, DAYS)?;
+        let end = hours_in(&outlook, self.before, host)?.power_off_after(self.now()).earliest;
+
+        // The end of the forecast is no power-off.
+        (end < outlook.end() && extends_nothing(self.now(), end, until)).then_some(end)
     }
 
     /// The earliest time at which `host` may go off, but not before `from`.

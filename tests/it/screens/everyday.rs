@@ -17,6 +17,28 @@ fn keeping_a_host_on_for_longer() {
 }
 
 #[test]
+fn no_extension_is_offered_for_a_host_that_stays_on_for_good() {
+    let mut scene = Scene::start(
+        "home: stock
+begins: Mon 18:00
+ends: Mon 19:00
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+  quorum: { voters: [host1, host2] }",
+    );
+
+    scene.at("Mon 18:30", "host2 is on for the quorum, and anna requests it twice");
+    scene.spot("up host2 --for 2h --no-wait");
+    scene.at("Mon 18:31", "no time is to be added to the end of the forecast");
+    scene.spot("up host2 --for 2h --no-wait");
+    scene.matches("voter-requested-twice");
+}
+
+#[test]
 fn replies_give_the_next_command() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00");
     scene.at("Mon 18:30", "anna wants two more hours, twice");
