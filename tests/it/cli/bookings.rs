@@ -109,7 +109,7 @@ fn one_undo_takes_back_different_commands_for_two_hosts() {
     assert_eq!(home.spot(&["up", "host3", "--no-wait", "--yes"]).0, 0);
 
     let (code, out, err) = home.spot(&["undo", "host2", "host3"]);
-    assert!(code == 0 && out.contains("host2 follows its schedule"), "{out}{err}");
+    assert!(code == 0 && out.contains("host2 will follow its schedule"), "{out}{err}");
     let status = home.json(&["status", "--json"]);
     assert!(status["hosts"][1]["lease"].is_null() && status["hosts"][2]["lease"].is_null());
 }
