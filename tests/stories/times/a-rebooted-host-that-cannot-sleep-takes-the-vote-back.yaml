@@ -19,6 +19,6 @@ events:
   - { at: "Mon 09:52", up: host3, for: 90m }
   - { at: "Mon 09:55", boot_slow: { host: host3, by: 2m } }
   - { at: "Mon 10:00", reboot: host3 }
-ends: Mon 10:45
+ends: Mon 11:00
 expect:
-  - { at: "Mon 10:44", on: [host3], off: [host2] }
+  - { at: "Mon 10:59", on: [host3], off: [host2] }
