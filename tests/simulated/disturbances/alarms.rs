@@ -37,7 +37,7 @@ pub struct Aftermath<'a> {
 impl Aftermath<'_> {
     pub fn findings(&self) -> Vec<String> {
         let Aftermath { failure, with, without } = self;
-        if self.hangs_in_power_off() {
+        if matches!(failure.kind, FailureKind::Hang(host) if self.hits_power_off(host)) {
             return Vec::new();
         }
 
@@ -71,12 +71,11 @@ impl Aftermath<'_> {
         findings
     }
 
-    /// Whether the hang has hit a host that was being powered off. Nothing tells the two apart.
-    fn hangs_in_power_off(&self) -> bool {
-        let FailureKind::Hang(hung) = self.failure.kind else { return false };
+    /// Whether the failure has hit a host that was being powered off. Nothing tells the two apart.
+    fn hits_power_off(&self, failed: &str) -> bool {
         let crashed = self.failure.period.start;
         self.with.recording.requests.iter().any(|(at, request)| {
-            matches!(request, Request::PowerOff { host } if host.as_str() == hung)
+            matches!(request, Request::PowerOff { host } if host.as_str() == failed)
                 && (*at..*at + POWER_OFF_NOTICED_WITHIN).contains(&crashed)
         })
     }
@@ -145,7 +144,7 @@ impl Aftermath<'_> {
 
         if let Some((at, alert)) = alarms.first().filter(|(at, _)| *at < returned + BOOT_WITHIN) {
             Some(format!("early {}", warning(*at, alert, self.with)))
-        } else if !is_named {
+        } else if !is_named && !self.hits_power_off(host) {
             Some(format!("{host} stays dead, and is not reported in time"))
         } else if is_surely_needed(host, &wait) && !has_urgent_alarm {
             Some(format!("{host} is needed and stays dead, but there is no urgent alarm"))

@@ -70,7 +70,9 @@ impl Failure {
         let start = moment_in(period, Duration::ZERO, home, undisturbed, rng);
 
         let mut home = home.clone();
-        home.starts_with_power = [rng.bool(), rng.bool()];
+        // A dead host stops in the boot that the power starts, and not in that of its repair.
+        home.starts_with_power = ["host2", "host3"]
+            .map(|host| rng.bool() || kind == FailureKind::DeadAfterPowerCut(host));
         // On a host1 that stays dead, `spot` could report nothing.
         home.spot_is_outside = rng.bool() || kind == FailureKind::DeadAfterPowerCut("host1");
         let boot_times =

@@ -72,7 +72,9 @@ impl Monitors {
         self.starts.note_event(event);
         if let Event::Crash(host) | Event::Cut(host) = event {
             let history = self.hosts.entry(host.clone()).or_default();
-            history.is_lost |= history.was_up;
+            // A host that has accepted its power-off ends up off either way.
+            let is_off_anyway = matches!(event, Event::Cut(_)) && history.sent_off_since.is_some();
+            history.is_lost |= history.was_up && !is_off_anyway;
         }
     }
 
