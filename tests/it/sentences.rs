@@ -174,7 +174,7 @@ fn a_guest_is_not_overdue_after_its_update() {
 fn a_reply_names_the_times_and_the_host_of_the_forecast() {
     for (story, expected) in [
         ("min-on-outlasts-a-short-request", &["stays on until 2026-01-05T10:0", "`min_on`"][..]),
-        ("quiet-hours-delay-the-wake-after-down", &["off until 2026-01-05T14:00:00Z (schedule"]),
+        ("quiet-hours-delay-the-wake-after-down", &["on again at 2026-01-05T14:00:00Z (schedule"]),
         ("a-requested-host-stays-on-for-the-quorum", &["40 min, and stays on until 2026-01-05T17"]),
         ("a-running-backup-leaves-the-power-off-open", &["until 2026-01-05T08:45:00Z or later"]),
         (

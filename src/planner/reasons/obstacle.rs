@@ -379,7 +379,7 @@ mod tests {
     #[test]
     fn the_rule_that_is_proposed_removes_every_obstacle() {
         let remedy = leaves(GuestKind::Ct, &[VolumeKind::Disk], "").unwrap_err();
-        let rule = remedy.split('`').nth(3).unwrap();
+        let rule = remedy.split('`').find(|part| part.contains("match:")).unwrap();
         let rules = format!("guests:\n  {rule}");
         assert_eq!(leaves(GuestKind::Ct, &[VolumeKind::Disk], &rules), Ok(true), "{remedy}");
 

@@ -678,13 +678,13 @@ fn an_old_operation_is_found_by_an_extended_search() {
         let newest = fixture.get("/undertaking/7", "").await.body;
         let older_page = "/undertaking/7?before=4321";
         assert!(newest.contains(&format!("href=\"{older_page}\"")), "{newest}");
-        assert!(!newest.contains("of long ago") && newest.contains("Searched back to"));
+        assert!(!newest.contains("long ago") && newest.contains("Searched back to"));
 
         let searched = fixture.get("/history?words=%237", "").await.body;
         assert!(searched.contains("Searched back to"), "by its number: {searched}");
 
         let older = fixture.get(older_page, "").await.body;
-        assert!(older.contains("of long ago") && !older.contains("?before="), "{older}");
+        assert!(older.contains("Of long ago.") && !older.contains("?before="), "{older}");
         assert!(older.contains("href=\"/undertaking/7\""), "and back: {older}");
     });
 }
