@@ -43,12 +43,12 @@ pub fn cause(error: reqwest::Error) -> String {
 /// so it is not for hooks, checks and notifications, whose host name may itself be the secret.
 pub fn status_of(response: &reqwest::Response) -> String {
     let status = response.status();
-    let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());
-    let server = location
-        .filter(|_| status.is_redirection())
-        .and_then(|location| other_server(response.url().as_str(), location));
+    if !status.is_redirection() {
+        return status.to_string();
+    }
 
-    match server {
+    let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+    match location.and_then(|location| other_server(response.url().as_str(), location)) {
         Some(server) => format!("{status}, which leads to {server}"),
         None => status.to_string(),
     }

@@ -248,7 +248,7 @@ impl HostRecord {
 
     /// Since when a host has been on that was out of reach in between, and kept running.
     pub fn kept_running_since(&self) -> Option<Timestamp> {
-        self.joined_before_loss.filter(|_| self.member && !self.is_boot_undecided())
+        if self.member && !self.is_boot_undecided() { self.joined_before_loss } else { None }
     }
 
     /// Whether the cause of its boot is not decided yet. That is also so while it is off.

@@ -97,7 +97,10 @@ pub(super) fn lost_at(record: &HostRecord) -> Option<Timestamp> {
 
 /// When the last wake of a host failed, if it is still missing.
 fn failed_wake(record: &HostRecord) -> Option<Timestamp> {
-    record.failure(AttemptKind::Wake).filter(|_| !record.member).map(|failure| failure.at)
+    if record.member {
+        return None;
+    }
+    record.failure(AttemptKind::Wake).map(|failure| failure.at)
 }
 
 /// After a power cut, each host that it took down has its `boot_within`.

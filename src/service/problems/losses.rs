@@ -35,7 +35,11 @@ pub(super) fn find(facts: &Facts<'_>, plan: &Plan) -> BTreeMap<HostName, Loss> {
 impl Loss {
     fn of(facts: &Facts<'_>, plan: &Plan, host: &HostName) -> Option<Loss> {
         let record = facts.ledger.host(host);
-        let lost = lost_at(record).filter(|_| record.presence() == Presence::Lost)?;
+        if record.presence() != Presence::Lost {
+            return None;
+        }
+
+        let lost = lost_at(record)?;
         let returned = power_returned(facts, lost);
 
         // A window that opens during a power cut belongs to the reasons at the loss.

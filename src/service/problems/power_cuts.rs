@@ -42,7 +42,9 @@ impl PowerCutWatch {
             *self = PowerCutWatch { last_loss, stage: Stage::AwaitingHosts };
         }
 
-        if let Some(lost) = self.last_loss.filter(|_| self.is_open()) {
+        if self.is_open()
+            && let Some(lost) = self.last_loss
+        {
             self.stage = stage_after(lost, facts, plan, status);
         }
     }

@@ -136,10 +136,15 @@ impl EditedFile {
             .and_then(|()| Replacement::begin(&path))
             .map_err(|why| cannot("replace", &path, &why))?;
 
-        let known = installation
-            .policy_with(&path)
-            .or_else(|| WholePolicy::containing(named, &path).filter(|_| named.is_dir()));
-        let policies = known.map_or_else(|| WholePolicy::candidates_for(&path), |one| vec![one]);
+        let policies = if let Some(installed) = installation.policy_with(&path) {
+            vec![installed]
+        } else if named.is_dir()
+            && let Some(in_directory) = WholePolicy::containing(named, &path)
+        {
+            vec![in_directory]
+        } else {
+            WholePolicy::candidates_for(&path)
+        };
         Ok(EditedFile { path, original, policies })
     }
 

@@ -176,7 +176,7 @@ impl TypedTime {
 fn date_with_full_year(word: &str) -> Option<Date> {
     let (year, _) = word.split_once('-')?;
     let is_full = year.len() == 4 && year.bytes().all(|byte| byte.is_ascii_digit());
-    Date::strptime("%F", word).ok().filter(|_| is_full)
+    if is_full { Date::strptime("%F", word).ok() } else { None }
 }
 
 /// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
