@@ -35,6 +35,7 @@ const PINNED: &str = "\
 const GUESTS_IN_A_CLUSTER: &str = "\n\
     # Where guests run; the first rule that matches counts. Without a rule a VM stays where it is\n\
     # until its host is to sleep, goes wherever it fits, and returns with its host.\n\
+    # For a first rule, remove the # from the next line, and write the rule below it.\n\
     # guests:\n\
     #   - { match: { vmid: [100] }, pinned: true }                # never moved\n\
     #   - { match: { tag: desktop }, prefer: [HOST], otherwise: shutdown, in_use: wait }\n\n";
