@@ -1128,6 +1128,22 @@ fn a_host_whose_shutdown_waits_for_migrations_counts_as_leaving() {
 }
 
 #[test]
+fn a_host_without_a_report_since_its_shutdown_is_not_said_to_shut_down() {
+    let sentence = |world: &World| world.ruling(&|_| true).refusals[0].sentence.to_string();
+    let mut world = migrate(Migration::Live);
+    *world.seen.tasks = vec![task(TaskKind::StopAll, "host3", NOW - 200, Some(NOW - 199))];
+
+    world.look("host3").uptime_seconds = Some(3_600);
+    assert_eq!(sentence(&world), "host3 is shutting down");
+
+    world.look("host3").uptime_seconds = None;
+    assert_eq!(
+        sentence(&world),
+        "spot waits for the first report of host3 since its last shutdown"
+    );
+}
+
+#[test]
 fn a_later_stop_of_a_guest_does_not_prolong_a_shutdown_that_never_came() {
     for (starter, began) in [(TaskStarter::Us, NOW - 700), (TaskStarter::Person, NOW - 60)] {
         let mut world = changed(power_off(), |w| w.bounds.spare = 1);
@@ -1267,7 +1283,7 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
         (
             "qdevice_still_counted",
             |w| w.each_evidence(|view| view.device_votes = Some(0)),
-            "`systemctl stop corosync-qdevice`",
+            "`systemctl restart corosync` on one host at a time",
         ),
     ];
     for (code, change, remedy) in named {

@@ -106,6 +106,28 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
 }
 
 #[test]
+fn printed_commands_have_the_name_of_the_node() {
+    let world = WORLD.replace("name: host2,", "name: host2, version: '8.1.4',");
+    let policy = "
+timezone: UTC
+hosts:
+  cellar: { tier: low, node: host1 }
+  attic: { tier: high, node: host2, mac: 'a8:a1:59:00:00:02' }
+";
+    let mut home = Home::at_speed(&world, policy, 1);
+    home.config = home.config.replace("ada@pve!spot", "spot@pve!spot");
+
+    let (_, out, errors) = home.spot(&["doctor", "--json"]);
+
+    for expected in ["attic runs PVE 8.1.4", "ssh root@host2 'apt", "ssh root@host2 ethtool"] {
+        assert!(out.contains(expected), "{expected}: {out}{errors}");
+    }
+    for wrong in ["root@attic", "root@cellar", "/nodes/attic", "/nodes/cellar"] {
+        assert!(!out.contains(wrong), "{wrong}: {out}");
+    }
+}
+
+#[test]
 fn the_running_service_is_asked_whether_it_can_send() {
     let policy = "
 timezone: UTC

@@ -6,7 +6,7 @@ use spot_service::Command;
 
 use super::STOCK;
 use super::scene::Scene;
-use super::web::{confirmation, family_link, overview};
+use super::web::{confirmation, family_link, overview, section};
 
 #[test]
 fn skipping_the_next_window_and_a_day() {
@@ -132,6 +132,7 @@ events:
 ends: Mon 16:00",
     );
     scene.at("Mon 09:00", "the prices are known until tomorrow evening");
+    section(&mut scene, "/week", "coming");
     for command in
         ["skip host3", "skip host3 Wed", "skip host3 Wed", "skip host2", "skip host2 tomorrow"]
     {

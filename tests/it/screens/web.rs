@@ -151,7 +151,7 @@ pub fn cards(scene: &mut Scene, path: &'static str) {
 }
 
 /// Writes the text of the section with this `id` on the page at `path`.
-fn section(scene: &mut Scene, path: &str, id: &str) {
+pub fn section(scene: &mut Scene, path: &str, id: &str) {
     let page = load(scene, path);
     let (_, rest) = page.split_once(&format!("id=\"{id}\"")).expect(&page);
     let (section, _) = rest.split_once("</section>").expect(&page);
