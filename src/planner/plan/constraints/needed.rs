@@ -11,6 +11,7 @@ use spot_messages::phrase;
 use spot_model::{HostName, ObservedTask, TaskKind, Vmid};
 
 use super::inhibit::answers::has_pending_hook;
+use super::inhibit::backups::covers_guests_of;
 use super::inhibit::served::{judge_other_mounts, storage_user};
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_run_out_of_reach;
@@ -186,7 +187,7 @@ fn is_backup_without_job(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     let backups = &ctx.ledger.backups;
     let Some(backup) = backups.running.get(&task.upid) else { return true };
     let runs = backups.runs_of(backup);
-    if earlier_tasks_of_runs(ctx, backup, &runs) >= runs.len() {
+    if tasks_of_runs(ctx, backup, &runs) > runs.len() {
         return true;
     }
 
@@ -194,14 +195,15 @@ fn is_backup_without_job(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
 
     // The task of a single guest bears its number, and belongs to no job that leaves it out.
     let guest = task.guest.and_then(|vmid| ctx.guest(vmid));
-    !due_jobs.any(|job| {
-        guest.is_none_or(|guest| job.covers(&task.host, guest.vmid, guest.pool.as_deref()))
+    !due_jobs.any(|job| match guest {
+        Some(guest) => job.covers(&task.host, guest.vmid, guest.pool.as_deref()),
+        None => covers_guests_of(ctx, &task.host, job),
     })
 }
 
-/// How many tasks on the host of `backup` began before it, and fit one of these `runs` too. A run has
-/// only one task on each host.
-fn earlier_tasks_of_runs(
+/// How many tasks on the host of `backup` had begun when it did, itself included, and fit one of
+/// these `runs`. A run has only one task on each host.
+fn tasks_of_runs(
     ctx: &PlanContext<'_>,
     backup: &RunningBackup,
     runs: &[(String, Timestamp)],
@@ -210,7 +212,7 @@ fn earlier_tasks_of_runs(
         .tasks
         .iter()
         .filter(|task| task.kind == TaskKind::Backup && task.host == backup.host)
-        .filter(|task| task.started < backup.started)
+        .filter(|task| task.started <= backup.started)
         .map(|task| RunningBackup { started: task.started, ..backup.clone() })
         .filter(|earlier| ctx.ledger.backups.runs_of(earlier).iter().any(|run| runs.contains(run)))
         .count()

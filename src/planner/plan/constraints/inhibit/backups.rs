@@ -79,7 +79,7 @@ pub(super) fn no_backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResu
     })
 }
 
-fn covers_guests_of(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+pub fn covers_guests_of(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     let runs_here = job.node.as_ref().is_none_or(|node| node == host);
     // If PVE does not list the guests of a pool, any guest may belong to it.
     let is_pool_hidden =
