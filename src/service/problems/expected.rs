@@ -22,6 +22,8 @@ pub(super) struct ExpectedHosts {
     back_by: BTreeMap<HostName, Timestamp>,
     /// The time by which they should have restored the quorum, if the cluster can wait for that.
     quorum_back_by: Option<Timestamp>,
+    /// The time by which PVE should respond again, if only expected hosts could respond.
+    api_back_by: Option<Timestamp>,
 }
 
 impl ExpectedHosts {
@@ -45,8 +47,10 @@ impl ExpectedHosts {
         }
 
         let can_wait = !risks_reset && restore_quorum(facts, &back_by);
-        let quorum_back_by = if can_wait { back_by.values().max().copied() } else { None };
-        ExpectedHosts { back_by, quorum_back_by }
+        let all_back_by = back_by.values().max().copied();
+        let quorum_back_by = if can_wait { all_back_by } else { None };
+        let api_back_by = if has_other_member(facts, &back_by) { None } else { all_back_by };
+        ExpectedHosts { back_by, quorum_back_by, api_back_by }
     }
 
     pub(super) fn back_by(&self, host: &HostName) -> Option<Timestamp> {
@@ -61,7 +65,7 @@ impl ExpectedHosts {
             HostLost | HostNotReady | LowAbsent | Outside | WakeFailing => {
                 self.back_by(problem.host.as_ref()?)
             }
-            Unseen => self.back_by.values().max().copied(),
+            Unseen => self.api_back_by,
             _ => None,
         }
     }
@@ -144,6 +148,13 @@ fn after_possible_reboot(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp
     }
     let since = record.since.filter(|since| *since <= facts.now)?;
     Some(since - LOST_AFTER + REBOOT_GRACE)
+}
+
+/// Whether a node that is not `expected` was on when it was last seen, and so should respond.
+fn has_other_member(facts: &Facts<'_>, expected: &BTreeMap<HostName, Timestamp>) -> bool {
+    facts.ledger.hosts.iter().any(|(host, record)| {
+        record.member && !facts.seen.is_machine(host) && !expected.contains_key(host)
+    })
 }
 
 /// Whether a host that is not `expected` has HA guests. Without quorum, the watchdog resets it after
