@@ -1,6 +1,6 @@
 //! Follows a power cut until its hosts are back, for the one remark about it.
 //!
-//! If a host stays off, the problem `host_lost` names the power cut instead.
+//! If a host stays off, the owner gets the problem `host_lost` or `wake_failing` instead.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -70,7 +70,7 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
     let reports: Vec<(&HostName, Timestamp)> = status
         .problems
         .iter()
-        .filter(|problem| problem.code == BlockCode::HostLost)
+        .filter(|problem| matches!(problem.code, BlockCode::HostLost | BlockCode::WakeFailing))
         .filter_map(|problem| problem.host.as_ref().zip(problem.raised))
         .collect();
     if reports.iter().any(|(_, raised)| lost <= *raised) {
@@ -78,14 +78,15 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
     }
 
     let awaits_a_host = facts.ledger.hosts.iter().any(|(host, record)| {
+        if plan.desired.get(host).is_some_and(|desired| desired.wanted()) {
+            // It may also have slept through the power cut.
+            let is_waking = facts.ledger.waking(host).is_some();
+            return !record.member || is_waking || lost_at(record).is_some();
+        }
+
         // A host that its UPS has shut down counts as off, and returns only if it is needed.
-        let is_needed = plan.desired.get(host).is_some_and(|desired| desired.wanted());
-        let stays_off = record.presence() == Presence::Off && !is_needed;
-        let is_reported = reports.iter().any(|(reported, _)| *reported == host);
-        let is_lost = lost_at(record).is_some() && !stays_off;
-        // A host that slept through the power cut may be needed by now.
-        let is_waking = is_needed && facts.ledger.waking(host).is_some();
-        (is_lost || is_waking) && !is_reported
+        let is_lost = lost_at(record).is_some() && record.presence() != Presence::Off;
+        is_lost && !reports.iter().any(|(reported, _)| *reported == host)
     });
     if awaits_a_host || !status.is_complete() || status.quorate != Some(true) {
         return Stage::AwaitingHosts;
