@@ -241,6 +241,12 @@ impl HostRecord {
         }
     }
 
+    /// When it went down although nobody meant it to be off. That is known until its next boot is
+    /// explained.
+    pub fn lost_at(&self) -> Option<Timestamp> {
+        self.off.filter(|off| off.is_unwanted()).map(|off| off.at)
+    }
+
     /// Whether it has left the cluster without a shutdown, and so may still be running.
     pub fn is_out_of_reach(&self) -> bool {
         self.presence() == Presence::Lost && self.off.is_some_and(|off| !off.in_order)

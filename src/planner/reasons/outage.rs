@@ -145,9 +145,22 @@ pub fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
 }
 
+/// When the power returned, if a known power cut has taken down a host that was `lost` at that time.
+///
+/// The journal dates the end of an outage anew with each important host that boots, so the first
+/// boot since the loss counts.
+pub fn end_of_known_cut(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
+    let reports = [facts.ledger.power_back, mains_back_after_loss(facts, lost)];
+    let reported = reports.into_iter().flatten().filter(|back| lost <= *back).min()?;
+
+    let boots = facts.ledger.hosts.values().filter_map(|record| record.booted);
+    let first_boot = boots.chain(facts.seen.own_boot).filter(|booted| lost < *booted).min();
+    Some(first_boot.map_or(reported, |booted| booted.min(reported)))
+}
+
 /// When a UPS reported the end of the outage in which a host was `lost`. An outage that began later
 /// does not explain that loss.
-pub fn mains_back_after_loss(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
+fn mains_back_after_loss(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen)
         .filter(|time| time.from.is_none_or(|from| from <= lost + READINGS_DIFFER_BY))
         .filter_map(|time| time.until)
@@ -158,6 +171,9 @@ pub fn mains_back_after_loss(facts: &Facts<'_>, lost: Timestamp) -> Option<Times
 /// Whether the power has returned since a host was `missed`, as the boot of an always-on host or of
 /// the machine of `spot` shows. If the service missed the host right after its own start, that boot
 /// came a few minutes earlier, and still counts.
+///
+/// This only allows a wake, so any sign of power is enough. [`end_of_known_cut`] delays alarms, and
+/// so needs a power cut on record.
 pub(crate) fn power_returned_after(facts: &Facts<'_>, missed: Timestamp) -> bool {
     let is_first_observation =
         facts.ledger.started.is_some_and(|started| missed < started + FIRST_OBSERVED_WITHIN);

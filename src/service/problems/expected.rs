@@ -80,25 +80,6 @@ pub(super) fn may_apply(ledger: &Ledger) -> bool {
     ledger.hosts.values().any(is_missing) || ledger.unseen_since().is_some()
 }
 
-/// When the power returned, if a known power cut has taken down a host that was `lost` at that time.
-///
-/// The journal dates the end of an outage anew with each important host that boots, so the first
-/// boot since the loss counts.
-pub(super) fn power_returned(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
-    let reports = [facts.ledger.power_back, outage::mains_back_after_loss(facts, lost)];
-    let reported = reports.into_iter().flatten().filter(|back| lost <= *back).min()?;
-
-    let boots = facts.ledger.hosts.values().filter_map(|record| record.booted);
-    let first_boot = boots.chain(facts.seen.own_boot).filter(|booted| lost < *booted).min();
-    Some(first_boot.map_or(reported, |booted| booted.min(reported)))
-}
-
-/// When a host went down that nobody meant to be off. That is known until its next boot is
-/// explained.
-pub(super) fn lost_at(record: &HostRecord) -> Option<Timestamp> {
-    record.off.filter(|off| off.is_unwanted()).map(|off| off.at)
-}
-
 /// When the last wake of a host failed, if it is still missing.
 fn failed_wake(record: &HostRecord) -> Option<Timestamp> {
     if record.member {
@@ -112,8 +93,8 @@ fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let record = facts.ledger.host(host);
     // While no host responds, none is recorded as lost.
     let is_silent = record.member && facts.ledger.unseen_since().is_some();
-    let returned = match lost_at(record) {
-        Some(lost) => power_returned(facts, lost)?,
+    let returned = match record.lost_at() {
+        Some(lost) => outage::end_of_known_cut(facts, lost)?,
         None if is_silent => facts.ledger.power_back.filter(|back| record.booted < Some(*back))?,
         // The power cut may have interrupted a wake, and left the host too little time.
         None => facts.ledger.power_back.filter(|back| Some(*back) <= failed_wake(record))?,

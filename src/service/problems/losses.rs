@@ -7,10 +7,9 @@ use jiff::Timestamp;
 use spot_model::HostName;
 use spot_planner::ledger::Presence;
 use spot_planner::plan::Plan;
-use spot_planner::reasons::{Facts, Reason, ReasonSource, Urgency};
+use spot_planner::reasons::{Facts, Reason, ReasonSource, Urgency, outage};
 use spot_planner::status::Severity;
 
-use super::expected::{lost_at, power_returned};
 use crate::alerts::Alert;
 
 pub(super) struct Loss {
@@ -39,8 +38,8 @@ impl Loss {
             return None;
         }
 
-        let lost = lost_at(record)?;
-        let returned = power_returned(facts, lost);
+        let lost = record.lost_at()?;
+        let returned = outage::end_of_known_cut(facts, lost);
 
         // A window that opens during a power cut belongs to the reasons at the loss.
         let noticed = record.since.max(returned)?;

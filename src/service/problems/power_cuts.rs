@@ -6,12 +6,11 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
 use spot_model::HostName;
-use spot_planner::ledger::Presence;
+use spot_planner::ledger::{HostRecord, Presence};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Facts, outage};
 use spot_planner::status::Status;
 
-use super::expected::{lost_at, power_returned};
 use crate::alerts::is_news;
 
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
@@ -37,7 +36,7 @@ enum Stage {
 impl PowerCutWatch {
     /// Follows one turn, whose `status` has its problems already.
     pub(super) fn follow(&mut self, facts: &Facts<'_>, plan: &Plan, status: &Status) {
-        let last_loss = facts.ledger.hosts.values().filter_map(lost_at).max();
+        let last_loss = facts.ledger.hosts.values().filter_map(HostRecord::lost_at).max();
         if last_loss > self.last_loss {
             *self = PowerCutWatch { last_loss, stage: Stage::AwaitingHosts };
         }
@@ -81,11 +80,11 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
         if plan.desired.get(host).is_some_and(|desired| desired.wanted()) {
             // It may also have slept through the power cut.
             let is_waking = facts.ledger.waking(host).is_some();
-            return !record.member || is_waking || lost_at(record).is_some();
+            return !record.member || is_waking || record.lost_at().is_some();
         }
 
         // A host that its UPS has shut down counts as off, and returns only if it is needed.
-        let is_lost = lost_at(record).is_some() && record.presence() != Presence::Off;
+        let is_lost = record.lost_at().is_some() && record.presence() != Presence::Off;
         is_lost && !reports.iter().any(|(reported, _)| *reported == host)
     });
     if awaits_a_host || !status.is_complete() || status.quorate != Some(true) {
@@ -93,7 +92,7 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
     }
 
     let is_on_battery = || facts.ledger.hosts.keys().any(|host| outage::is_on_battery(facts, host));
-    match power_returned(facts, lost) {
+    match outage::end_of_known_cut(facts, lost) {
         Some(_) if may_have_rebooted(facts, lost) => Stage::Closed,
         Some(power_back) => Stage::Recovered { power_back, at: status.at },
         None if is_on_battery() => Stage::AwaitingHosts,
