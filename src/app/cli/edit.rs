@@ -73,8 +73,8 @@ pub async fn edit(config: &ConfigPath, args: &EditArgs, yes: bool) -> anyhow::Re
     let shown = escaped(&file.path.display().to_string());
     match outcome {
         Ok(Outcome::Unchanged) => {
-            draft.remove();
             output::line(&format!("{shown} is unchanged."))?;
+            discard_unchanged(draft);
         }
         Ok(Outcome::SavedAmongErrors) => {
             draft.remove();
@@ -91,16 +91,23 @@ pub async fn edit(config: &ConfigPath, args: &EditArgs, yes: bool) -> anyhow::Re
             if dialog.has_left_editor_open() || draft.differs_from(&file.original) {
                 let kept = hints::quoted(&draft.path().to_string_lossy());
                 output::remark(&format!("Your text is kept in {}", escaped(&kept)));
-            } else if let Some(directory) = draft.directory_with_rescue_copy() {
-                let kept = hints::quoted(&directory.to_string_lossy());
-                output::remark(&format!("The editor has left its own files in {}", escaped(&kept)));
             } else {
-                draft.remove();
+                discard_unchanged(draft);
             }
             return Ok(exit);
         }
     }
     Ok(Exit::Success)
+}
+
+/// Removes a draft that has no changes, unless the user's work may be in another file beside it.
+fn discard_unchanged(draft: Draft) {
+    if let Some(directory) = draft.directory_with_rescue_copy() {
+        let kept = hints::quoted(&directory.to_string_lossy());
+        output::remark(&format!("The editor has left its own files in {}", escaped(&kept)));
+    } else {
+        draft.remove();
+    }
 }
 
 /// Does everything that can fail before the user has put any work into the text.

@@ -196,6 +196,19 @@ fn the_rescue_copy_of_an_editor_that_fails_is_kept() {
 }
 
 #[test]
+fn a_text_that_was_saved_under_another_name_is_kept() {
+    let desk = Desk::new();
+    desk.write("editor", "echo mine >\"$(dirname \"$1\")/other.yaml\"");
+
+    let (code, said) = desk.edit("sh editor", "policies").ends();
+
+    assert!(code == 0 && said.contains("is unchanged"), "{said}");
+    let (_, rest) = said.split_once("its own files in ").expect(&said);
+    let directory = Path::new(rest.lines().next().expect("a path").trim());
+    assert_eq!(fs::read_to_string(directory.join("other.yaml")).expect("it is kept"), "mine\n");
+}
+
+#[test]
 fn an_editor_that_handles_ctrl_c_goes_on() {
     let desk = Desk::new();
     let wait_for_key = "trap 'pressed=1' INT; echo editing; until [ $pressed ]; do read -r _; done";
