@@ -45,6 +45,7 @@ pub(super) async fn call(
 
     let clock = RealClock::trusted();
     let mut fault = None;
+    let mut repeats_a_call = false;
     // The first completed turn counts too.
     turns.mark_unchanged();
     while turns.changed().await.is_ok() {
@@ -83,8 +84,51 @@ pub(super) async fn call(
         // make the monitor report a dead service.
         if fault.is_some() {
             pause = pause.min(PAUSE);
-            turns.mark_changed();
         }
         let _guard = clock.sleep_until(began + pause, WorkGuard::untracked()).await;
+
+        // Each turn is good for one repetition, or the calls would go on while the service hangs.
+        let has_new_turn = turns.has_changed().unwrap_or(false);
+        repeats_a_call = fault.is_some() && !has_new_turn && !repeats_a_call;
+        if repeats_a_call {
+            turns.mark_changed();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+    use spot_backend::Secret;
+    use spot_planner::status::Status;
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_failed_call_is_repeated_only_once_without_a_new_turn() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let url = Secret::new(format!("http://{}/", listener.local_addr().expect("bound")));
+        let dead_man = DeadMan { url, every: Some(Duration::ZERO) };
+        let published = Arc::new(Published::unplanned(Status::blank(Timestamp::UNIX_EPOCH)));
+        let (service, turns) = watch::channel(published.clone());
+
+        // The service ends one last turn, and the monitor hangs up on every call.
+        let mut calls = 0;
+        let monitor = async {
+            service.send_replace(published);
+            drop(service);
+            while calls < 5 {
+                drop(listener.accept().await.expect("a call"));
+                calls += 1;
+            }
+        };
+        tokio::select! {
+            biased;
+            () = call(dead_man, turns, TaskFaults::default()) => {}
+            () = monitor => {}
+        }
+
+        assert_eq!(calls, 2);
     }
 }
