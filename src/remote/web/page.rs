@@ -139,6 +139,10 @@ impl<'a> PageContext<'a> {
     }
 
     fn with_code(&self, words: &str) -> Markup {
+        let words = match self.web.state.policy_editing.get() {
+            Some(editing) => &editing.adapt_command(words),
+            None => words,
+        };
         with_code(words, |word| self.is_host(word))
     }
 

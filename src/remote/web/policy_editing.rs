@@ -23,6 +23,19 @@ impl Default for PolicyEditing {
     }
 }
 
+impl PolicyEditing {
+    /// Replaces a plain `spot edit` in a sentence of the service by the command that works here.
+    pub(super) fn adapt_command(&self, sentence: &str) -> String {
+        match self {
+            PolicyEditing::Directory { command } | PolicyEditing::Demo { command } => {
+                sentence.replace("`spot edit`", &format!("`{}`", escaped(command)))
+            }
+            // There, the plain command names the repository and the steps.
+            PolicyEditing::Git { .. } => sentence.to_owned(),
+        }
+    }
+}
+
 /// The paragraph that says how `what`, such as `these hours`, is changed.
 pub(super) fn how_to_change(ctx: &PageContext<'_>, what: &str) -> Markup {
     let editing = ctx.web.state.policy_editing.get().cloned().unwrap_or_default();

@@ -947,6 +947,22 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
 }
 
 #[test]
+fn a_remedy_in_the_demo_does_not_lead_to_the_real_policy() {
+    inside(async {
+        let editing = PolicyEditing::Demo { command: "spot edit demo-policy".into() };
+        let search = Arc::new(|_: &HistorySearch| Ok(SearchResults::default()));
+        let fixture = fixture_of("host3", true, false, search, editing);
+        let mut status = with_host3("resting", &["quiet"]);
+        status.hosts[0].holds[0].remedy =
+            spot_messages::phrase!(CAUSES, "remedy/rule_new", rule = "- {}").into();
+        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+
+        let page = fixture.get("/host/host3", "").await.body;
+        assert!(page.contains("<code>spot edit demo-policy</code> and add this rule"), "{page}");
+    });
+}
+
+#[test]
 fn the_repository_of_the_policy_is_shown_only_after_a_login() {
     inside(async {
         let editing = PolicyEditing::Git {
