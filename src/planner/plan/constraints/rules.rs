@@ -176,13 +176,18 @@ pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> b
 
 /// The failure to stop a guest and the time of the next try, while that is still to come. A command
 /// that sends the host off ends the wait. A guest that ignored a shutdown would likely do so again,
-/// so the next try is when the host's current or next window closes.
+/// so the next try is when the host's current or next window closes, unless it has stopped since.
 pub fn failed_stop<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,
     tried: AttemptKind,
 ) -> Option<(&'a Failure, Timestamp)> {
     let failed = guest.record.failures.get(&tried)?;
+    let has_stopped_since = guest.record.last.as_ref().is_some_and(|last| failed.at < last.at);
+    if tried == AttemptKind::Stop && has_stopped_since {
+        return None;
+    }
+
     let host = &guest.host;
     let window_closes =
         if tried == AttemptKind::Stop { next_window_end(ctx, host, failed.at) } else { None };
