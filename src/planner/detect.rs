@@ -42,10 +42,10 @@ use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, RunState};
 use spot_policy::Policy;
 
-pub use self::arrival::own_outage;
+pub use self::arrival::{UPTIME_REPORTED_WITHIN, own_outage};
 pub use self::backup_storages::{complete_backup_jobs, has_job_without_storage};
-pub(crate) use self::effects::SAME_OUTAGE_WITHIN;
 pub use self::effects::apply;
+pub(crate) use self::effects::{SAME_OUTAGE_WITHIN, TASK_DIED};
 pub use self::hosts::READY_TWICE_APART;
 pub use self::interruptions::Interruptions;
 use self::outcome::{PendingRequest, outcome};

@@ -3,6 +3,7 @@
 //! `SNAPSHOTS=overwrite cargo test --test it screens` rewrites the transcripts. Read the difference
 //! as a user would before you commit it.
 
+mod alarms;
 mod everyday;
 mod history;
 mod manual;

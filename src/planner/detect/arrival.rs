@@ -35,7 +35,7 @@ use crate::reasons::{
 };
 
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
-const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
+pub const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn consequences(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {

@@ -31,7 +31,7 @@ pub(crate) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
 const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
 /// PVE's result for a task whose process ended without one, as in a power cut.
-const TASK_DIED: &str = "unexpected status";
+pub(crate) const TASK_DIED: &str = "unexpected status";
 
 pub(super) fn in_same_outage(first: Timestamp, second: Timestamp) -> bool {
     first.duration_since(second).unsigned_abs() <= SAME_OUTAGE_WITHIN

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_messages::problems::REBOOT_GRACE;
 use spot_model::{Here, HostName};
-use spot_planner::detect::LOST_AFTER;
+use spot_planner::detect::{LOST_AFTER, UPTIME_REPORTED_WITHIN};
 use spot_planner::ledger::{AttemptKind, CountQDevice, HostRecord, Ledger, Presence};
 use spot_planner::reasons::{Facts, outage};
 use spot_planner::status::Problem;
@@ -35,7 +35,9 @@ impl ExpectedHosts {
             .filter_map(|host| {
                 let after_reboot = after_planned_reboot(facts, here, host)
                     .or_else(|| after_possible_reboot(facts, host));
-                Some((host.clone(), after_power_cut(facts, host).max(after_reboot)?))
+                let after_cut =
+                    after_power_cut(facts, host).or_else(|| after_possible_power_cut(facts, host));
+                Some((host.clone(), after_cut.max(after_reboot)?))
             })
             .filter(|(_, by)| facts.now < *by)
             .collect();
@@ -66,6 +68,8 @@ impl ExpectedHosts {
                 self.back_by(problem.host.as_ref()?)
             }
             Unseen => self.api_back_by,
+            // The job may have failed on those hosts too, and one warning should name them all.
+            BackupLost => self.back_by.values().max().copied(),
             _ => None,
         }
     }
@@ -105,6 +109,17 @@ fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     }
     let boot_within = facts.policy.host(host).map(|settings| settings.boot_within);
     Some(returned + boot_within.unwrap_or_else(|| facts.reboots_within(host)))
+}
+
+/// A host has gone missing while the machine of `spot` was down too. Whether that was a power cut
+/// shows only when PVE reports the uptimes.
+fn after_possible_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    let noticed = record.since.filter(|since| *since <= facts.now)?;
+    let has_booted_meanwhile = (record.lost_at()?..=noticed).contains(&facts.seen.own_boot?);
+
+    (has_booted_meanwhile && !outage::is_on_battery(facts, host))
+        .then_some(noticed + UPTIME_REPORTED_WITHIN)
 }
 
 /// A drained host that was shut down in order is probably rebooting, and has its `boot_within`. So

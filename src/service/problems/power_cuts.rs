@@ -92,10 +92,12 @@ fn stage_after(lost: Timestamp, facts: &Facts<'_>, plan: &Plan, status: &Status)
     }
 
     let is_on_battery = || facts.ledger.hosts.keys().any(|host| outage::is_on_battery(facts, host));
+    // The boot of its own host may still turn out to be the end of a power cut.
+    let has_just_booted = facts.seen.own_boot.is_some_and(|at| lost < at && is_news(at, status));
     match outage::end_of_known_cut(facts, lost) {
         Some(_) if may_have_rebooted(facts, lost) => Stage::Closed,
         Some(power_back) => Stage::Recovered { power_back, at: status.at },
-        None if is_on_battery() => Stage::AwaitingHosts,
+        None if has_just_booted || is_on_battery() => Stage::AwaitingHosts,
         None => Stage::Closed,
     }
 }

@@ -123,22 +123,6 @@ events:
 }
 
 #[test]
-fn a_power_cut_is_not_called_over_while_a_needed_host_does_not_wake() {
-    let mut scene = Scene::start(
-        "home: demo\nbegins: Mon 16:00\nends: Mon 18:30
-events:
-  - { at: Mon 16:40, no_boot: host2 }
-  - { at: Mon 16:45, cut: host1 }
-  - { at: Mon 16:45, spot_loses_power: 32m }
-  - { at: Mon 17:15, mains_back: host1 }
-  - { at: Mon 17:16, switch_on: host1 }",
-    );
-    scene.at("Mon 18:00", "host2 has slept through a power cut, and does not boot for its window");
-    scene.notifications();
-    scene.matches("notifications-failed-wake-after-power-cut");
-}
-
-#[test]
 fn notifications_after_the_first_start() {
     let rest = "hosts: [{ name: host3, state: on }]\nbegins: Sat 10:00\nends: Sat 14:00";
     let mut scene = Scene::start(&format!("{STOCK}\n{rest}"));

@@ -14,6 +14,7 @@ use spot_model::{
 };
 
 use super::missed_backups::{BEGINS_WITHIN, relies_on, sleeps_with_storage};
+use crate::detect::TASK_DIED;
 use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
 use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
@@ -235,7 +236,8 @@ impl<'a> Run<'a> {
             return explained;
         }
 
-        let server = down.chain(&servers).next().cloned();
+        // A task that has died, as in a power cut, says nothing about its storage.
+        let server = if status == TASK_DIED { None } else { down.chain(&servers).next().cloned() };
         HostResult::Lost(LossKind::Failed { status, server })
     }
 
