@@ -15,7 +15,7 @@ pub use power_off::announced_power_off;
 use power_off::{power_off_alert, use_limit_alert};
 use serde::{Deserialize, Serialize};
 use spot_messages::problems::{AT_ONCE, AlertRule, Flag, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR};
-use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, list};
+use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode, Text, Verb, list};
 use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
@@ -313,7 +313,9 @@ fn is_being_woken(host: &HostView, status: &Status) -> bool {
     // other hosts are quorate without it.
     let is_tested = host.testing_wake && status.quorate == Some(true);
     // A lost host has its own warning, and is still woken when another one has replaced it.
-    host.wake.is_some() && !is_tested && !is_missing(host)
+    // So has a host that is on outside the cluster.
+    let is_outside = host.holds.iter().any(|block| block.code == BlockCode::Outside);
+    host.wake.is_some() && !is_tested && !is_missing(host) && !is_outside
 }
 
 fn rescue_alert(host: &HostView, reason: &ReasonView, status: &Status) -> Option<Alert> {
@@ -325,10 +327,13 @@ fn rescue_alert(host: &HostView, reason: &ReasonView, status: &Status) -> Option
     Some(alert)
 }
 
-/// Whether a rescue only replaces the vote of a host that the owner has drained or is testing.
+/// Whether a rescue only replaces the vote of a host that the owner has drained, is testing or is
+/// shutting down.
 fn is_rescue_asked_for(status: &Status) -> bool {
-    let is_set_aside =
-        |host: &HostView| (host.draining || host.testing_wake) && !host.state.is_down();
+    let is_set_aside = |host: &HostView| {
+        let is_shut_down = host.stage == StageCode::ShutByOthers;
+        (host.draining || host.testing_wake || is_shut_down) && !host.state.is_down()
+    };
     status.quorate == Some(true)
         && status.hosts.iter().any(is_set_aside)
         && status.hosts.iter().all(|host| host.state != StateCode::Lost)

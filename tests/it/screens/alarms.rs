@@ -76,3 +76,16 @@ events:
     scene.notifications();
     scene.matches("notifications-failed-wake-after-power-cut");
 }
+
+#[test]
+fn no_wake_is_announced_for_a_voter_that_is_on_outside_the_cluster() {
+    let mut scene = Scene::start(&format!(
+        "{HOME}
+events:
+  - {{ at: Tue 03:05, partition: [[host1, host3], [host2]] }}
+  - {{ at: Tue 03:15, heal: true }}"
+    ));
+    scene.at("Tue 03:30", "corosync could not reach host2 for ten minutes");
+    scene.notifications();
+    scene.matches("notifications-voter-outside");
+}
