@@ -39,7 +39,9 @@ impl TurnSnapshot<'_> {
             guest.host == *host && GuestPhase::of(vmid, guest, record, self.seen).is_running();
         // The guest runs a moment before its start is complete.
         let is_being_placed = self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
-        if !seems_to_run || is_being_placed || self.ledger.is_stopping(vmid) {
+        let is_stopping =
+            self.ledger.is_stopping(vmid) || self.plan.state(host) == HostState::ShutByOthers;
+        if !seems_to_run || is_being_placed || is_stopping {
             return None;
         }
 
