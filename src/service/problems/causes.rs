@@ -87,19 +87,20 @@ fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool
     let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
     // An owner who has accepted that a host is down is still notified of its guests and backups.
     let host_is_reported_down = host_is_down && !cause.accepted;
+    // Without a quorum no host becomes ready, and no guest starts.
+    let lacks_quorum = cause.code == NoQuorum && !cause.accepted;
 
     match &symptom.code {
         HostNotReady => {
             let plug_is_off = same_host && cause.code == PlugOff;
             stops_everything || host_is_down || plug_is_off
         }
-        // No host becomes ready without a quorum.
-        NotReady => cause.code == NoQuorum && !cause.accepted,
+        NotReady => lacks_quorum,
         NoSender => same_host && matches!(cause.code, NotSent | WakeFailing),
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
-            host_is_reported_down || (cause.guest == symptom.guest && is_same_stop)
+            host_is_reported_down || lacks_quorum || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {
             let stops_all = stops_everything || cause.code.stops_all_power_offs();
