@@ -417,7 +417,7 @@ pub struct DemoArgs {
 
 #[derive(Debug, Args)]
 pub struct SimulateArgs {
-    /// The hosts, guests and storages of the cluster
+    /// The hosts, guests and storages of the cluster; policies/worlds has examples
     #[arg(long, value_name = "FILE")]
     pub world: PathBuf,
     /// Address of the first host's API; the others take the next ports

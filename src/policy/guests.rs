@@ -26,8 +26,8 @@ section! {
     pub struct GuestRule {
         /// The guests that this rule applies to; all given properties must match.
         "match" matches: Match = MATCH, Match::default(), needs MATCH_HELP;
-        /// Hosts in order of preference. The guest runs on the first that is on and ready, unless
-        /// that host is on only for a job such as a backup.
+        /// Hosts in order of preference. The guest runs on the first that is ready and is on for
+        /// running guests, as by its schedule or `spot up`, and not only for a job such as a backup.
         "prefer" prefer: Vec<HostName> = HOSTS, Vec::new();
         /// What happens when its host sleeps and no host of `prefer` is on: `migrate` (any other
         /// host), `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what
