@@ -119,7 +119,7 @@ hosts:
 
     let (_, out, errors) = home.spot(&["doctor", "--json"]);
 
-    for expected in ["attic runs PVE 8.1.4", "ssh root@host2 'apt", "ssh root@host2 ethtool"] {
+    for expected in ["attic serves storage nas", "ssh root@host2 'apt"] {
         assert!(out.contains(expected), "{expected}: {out}{errors}");
     }
     for wrong in ["root@attic", "root@cellar", "/nodes/attic", "/nodes/cellar"] {

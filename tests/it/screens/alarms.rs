@@ -83,9 +83,9 @@ fn no_wake_is_announced_for_a_voter_that_is_on_outside_the_cluster() {
         "{HOME}
 events:
   - {{ at: Tue 03:05, partition: [[host1, host3], [host2]] }}
-  - {{ at: Tue 03:15, heal: true }}"
+  - {{ at: Tue 03:25, heal: true }}"
     ));
-    scene.at("Tue 03:30", "corosync could not reach host2 for ten minutes");
+    scene.at("Tue 03:40", "corosync could not reach host2 for 20 minutes");
     scene.notifications();
     scene.matches("notifications-voter-outside");
 }
