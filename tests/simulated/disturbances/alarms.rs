@@ -7,7 +7,7 @@ use spot_model::request::Request;
 use spot_service::alerts::{Alert, Severity};
 use spot_sim::Phase as Power;
 
-use crate::failure::{Failure, FailureKind};
+use crate::failure::{Failure, FailureKind, UNLOCK_COMMAND};
 use crate::home::checkpoints;
 use crate::judge::{FAILED_BACKUP_CODES, additional_warnings, other_state, warning};
 use crate::life::{Period, overlap, time};
@@ -24,6 +24,8 @@ const SILENCE_REPORTED_WITHIN: Duration = Duration::from_mins(12);
 const RECOVERED_WITHIN: Duration = Duration::from_mins(15);
 /// A host is off within this time after the request. Skipped polls shift that request by minutes.
 const POWER_OFF_NOTICED_WITHIN: Duration = Duration::from_mins(10);
+/// PVE lists the task of a shutdown within this time.
+const SHUTDOWN_SHOWS_WITHIN: Duration = Duration::from_secs(10);
 /// A host is woken this long before a window or a backup at the earliest.
 const WOKEN_AHEAD: Duration = Duration::from_mins(15);
 
@@ -80,6 +82,15 @@ impl Aftermath<'_> {
         })
     }
 
+    /// Whether the owner has rebooted a host in the seconds in which `spot` powered it off.
+    fn undoes_power_off(&self) -> bool {
+        let FailureKind::Reboot(rebooted) = self.failure.kind else { return false };
+        self.with.recording.requests.iter().any(|(at, request)| {
+            matches!(request, Request::PowerOff { host } if host.as_str() == rebooted)
+                && at.abs_diff(self.failure.period.start) < SHUTDOWN_SHOWS_WITHIN
+        })
+    }
+
     /// The additional warnings, but for those about a further harm that the failure has done.
     fn alarms(&self) -> Vec<(Duration, &Alert)> {
         let mut alarms = additional_warnings(self.with, self.without);
@@ -88,8 +99,14 @@ impl Aftermath<'_> {
             let is_about_lost_backup =
                 FAILED_BACKUP_CODES.contains(&code) && !self.with.lost_backups(1).is_empty();
             let is_about_later_wake = code == "wake_failing" && self.has_new_reason(alert, *at);
+            let is_about_undone_power_off = code == "came_back" && self.undoes_power_off();
+            let is_about_lock = code == "guest_waits" && alert.remedy.contains(UNLOCK_COMMAND);
+            let is_further_harm = is_about_lost_backup
+                || is_about_later_wake
+                || is_about_undone_power_off
+                || is_about_lock;
             // A host that the owner has reset announces its power-off.
-            !is_about_lost_backup && !is_about_later_wake && code != "goes_off"
+            !is_further_harm && code != "goes_off"
         });
         alarms
     }
@@ -144,6 +161,10 @@ impl Aftermath<'_> {
 
         if let Some((at, alert)) = alarms.first().filter(|(at, _)| *at < returned + BOOT_WITHIN) {
             Some(format!("early {}", warning(*at, alert, self.with)))
+        } else if self.are_all_down_at(wait.end) {
+            // Then nothing tells a dead host from a problem of the network.
+            let is_reported = alarms.iter().any(|(at, _)| wait.contains(at));
+            (!is_reported).then(|| "no host responds, and that is not reported in time".to_owned())
         } else if !is_named && !self.hits_power_off(host) {
             Some(format!("{host} stays dead, and is not reported in time"))
         } else if is_surely_needed(host, &wait) && !has_urgent_alarm {
@@ -153,6 +174,10 @@ impl Aftermath<'_> {
         } else {
             None
         }
+    }
+
+    fn are_all_down_at(&self, at: Duration) -> bool {
+        self.with.state_at(at).hosts.iter().all(|(_, power)| *power != Power::Up)
     }
 
     fn usually_sleeps(&self, host: &str, period: &Period) -> bool {

@@ -9,7 +9,7 @@ use spot_sim::Phase as Power;
 
 use crate::disturbance::moment_in;
 use crate::home::Home;
-use crate::life::{Event, Period, time, within};
+use crate::life::{Event, MINECRAFT, Period, time, within};
 use crate::phase::Phase;
 use crate::run::Run;
 
@@ -22,6 +22,9 @@ const POWER_CUT_LASTS: Period = Duration::from_secs(30)..Duration::from_mins(40)
 const OWN_MACHINE_BOOTS_IN: Period = Duration::from_secs(20)..Duration::from_secs(90);
 /// The owner resets a dead host after this time, in which at least one wake has failed.
 const REPAIRED_AFTER: Period = Duration::from_mins(30)..Duration::from_mins(45);
+/// The remedy for a lock that was left behind, and how soon the owner follows it.
+pub const UNLOCK_COMMAND: &str = "qm unlock";
+const WARNING_READ_WITHIN: Duration = Duration::from_mins(5);
 /// host1 stops its guests and shuts down in about this time.
 const SHUTDOWN_TAKES: Duration = Duration::from_mins(1);
 /// Every boot that belongs to a failure has begun this long after its end.
@@ -158,6 +161,14 @@ impl Failure {
             self.events.push((self.period.end + BOOTS_BEGIN_WITHIN, slower(Duration::ZERO)));
         }
     }
+}
+
+/// A power cut during a migration leaves its guest locked. The owner removes that lock after the
+/// first warning in `run` that says how.
+pub fn unlock_as_told(run: &Run) -> Option<Event> {
+    let warning = run.notifications().find(|line| line.what.contains(UNLOCK_COMMAND))?;
+    let read = Duration::from_secs(warning.at.as_secs()) + WARNING_READ_WITHIN;
+    Some((read, json!({ "unlock_guest": MINECRAFT })))
 }
 
 /// The times at which a failure of this kind can begin. They end so early that the four hours of a

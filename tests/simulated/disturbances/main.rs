@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use alarms::{Aftermath, DEAD_HOST_REPORTED_WITHIN};
 use disturbance::{Disturbance, Kind};
-use failure::{Failure, FailureKind, HOSTS};
+use failure::{Failure, FailureKind, HOSTS, unlock_as_told};
 use fastrand::Rng;
 use home::Home;
 use judge::Comparison;
@@ -144,7 +144,13 @@ impl Day {
 
     fn check_failure(&self, name: &str, failure: &Failure) -> Result<(), Failed> {
         let Failure { home, period, awaited_from, events, .. } = failure;
-        let with = &Run::of(home, events, period.start..*awaited_from + DEAD_HOST_REPORTED_WITHIN);
+        let watched = period.start..*awaited_from + DEAD_HOST_REPORTED_WITHIN;
+        let mut run = Run::of(home, events, watched.clone());
+        if let Some(unlock) = unlock_as_told(&run) {
+            run = Run::of(home, &[events.as_slice(), &[unlock]].concat(), watched);
+        }
+
+        let with = &run;
         let without = self.undisturbed();
 
         let mut findings = Aftermath { failure, with, without }.findings();

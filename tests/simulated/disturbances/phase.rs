@@ -66,8 +66,12 @@ impl Phase {
                 .uses
                 .iter()
                 .filter(|used| has_window && used.request.is_none())
-                .map(|used| closes..used.period.end + QUIET_FOR)
-                .filter(|late| run.state_at(late.end).hosts.contains(&(host.clone(), Power::Up)))
+                .filter_map(|used| {
+                    // The last burst of a film may come minutes before its end.
+                    let on_periods = run.host_periods(host, Power::Up, Power::Stopping);
+                    let evening = on_periods.iter().find(|on| on.contains(&closes))?;
+                    Some(closes..evening.end.min(used.period.end + QUIET_FOR))
+                })
                 .collect(),
             Phase::Draining => run
                 .host_periods(host, Power::Up, Power::Off)

@@ -32,7 +32,9 @@ impl Polls {
 
 impl Hooks for Polls {
     fn turn_interval(&self) -> Option<Duration> {
-        Some(STRIDE)
+        // Even the close pace skips polls after five quiet minutes, and that would delay an alarm.
+        let is_disturbed = self.close != ALWAYS && self.close.contains(&self.now.get());
+        if is_disturbed { None } else { Some(STRIDE) }
     }
 
     fn pace(&self) -> Pace {
