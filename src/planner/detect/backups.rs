@@ -6,7 +6,7 @@ use spot_model::{Answer, BackupJob, ObservationPart, ObservedTask, Question, Tas
 use super::interruptions::EXPLAINS_STOP_FOR;
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::backups::HOST_OUT_OF_REACH;
-use crate::ledger::{Entry, RESTART_WITHIN, StopCause};
+use crate::ledger::{Entry, RESTART_WITHIN, STARTALL_BEGINS_WITHIN, StopCause};
 use crate::reasons::{Facts, backup_resume};
 
 impl ChangeDetector<'_> {
@@ -20,10 +20,12 @@ impl ChangeDetector<'_> {
             }
             let Some(ready) = record.ready else { continue };
 
+            // A much later task belongs to a boot that the ledger does not have yet.
             let startups = self.seen.tasks.iter().filter(|task| {
                 task.host == *host
                     && task.is_host_boot()
                     && record.booted.is_none_or(|booted| booted <= task.started)
+                    && task.started <= ready + STARTALL_BEGINS_WITHIN
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
 

@@ -15,6 +15,7 @@ use spot_model::{
     Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,
 };
 
+use super::whole_seconds;
 use super::{STOP_BEGINS_WITHIN, search_for_task};
 use crate::ledger::Ledger;
 use crate::reasons::guest_phase::{GuestPhase, was_hibernated};
@@ -108,8 +109,11 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
 
     // After ten minutes its API still answers and no stop is visible: the request was not carried
     // out.
-    let (_, readiness) = seen.readiness(host, Some(sent.requested_at + STOP_BEGINS_WITHIN))?;
-    if !readiness.api {
+    let (asked, readiness) = seen.readiness(host, Some(sent.requested_at + STOP_BEGINS_WITHIN))?;
+    // After a power cut, a node tells of its boot before PVE's report and the ledger do.
+    let has_booted_since = !seen.is_machine(host)
+        && readiness.uptime_seconds < whole_seconds(asked, sent.requested_at);
+    if !readiness.api || has_booted_since {
         return None;
     }
 

@@ -40,3 +40,6 @@ pub const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 /// The absence counts from the last sign of life, which may be up to five minutes before the
 /// service ended.
 pub const QUICK_RESTART: Duration = Duration::from_mins(10);
+
+/// A host that has been up for this long without a `startall` task will not run one.
+pub const STARTALL_BEGINS_WITHIN: Duration = Duration::from_mins(15);

@@ -16,7 +16,9 @@ use spot_model::{HostName, Question, REPORTED_WITHIN, TaskKind, Vmid};
 use super::pacing::migrate;
 use super::stopping::startup_order;
 use super::undo::{is_stopped_by_failed_move, target_after_failed_move};
-use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
+use crate::ledger::{
+    AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, STARTALL_BEGINS_WITHIN, StopCause,
+};
 use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
@@ -30,8 +32,6 @@ use crate::reasons::{
     backup_resume, lease, outage, timed,
 };
 
-/// A host that has been up for this long without a `startall` task will not run one.
-const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(900);
 /// The longest `startup: up=` delay that is taken into account.
 const LONGEST_DELAY: Duration = Duration::from_secs(3600);
 /// How often a host is asked whether PVE has finished its own starts, while a guest waits for it.
