@@ -75,9 +75,10 @@ impl Monitors {
             // A host that has accepted its power-off ends up off either way.
             let is_off_anyway = matches!(event, Event::Cut(_)) && history.sent_off_since.is_some();
             history.is_lost |= history.was_up && !is_off_anyway;
-            // A power cut ends the boot, so its time begins anew with the next wake-up packet.
+            // A power cut ends a boot or a shutdown, so its time begins anew with the next request.
             if matches!(event, Event::Cut(_)) {
                 history.woken_since = None;
+                history.sent_off_since = None;
             }
         }
     }
