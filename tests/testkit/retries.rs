@@ -62,11 +62,11 @@ impl WakeRetries {
     pub fn explains(&self, entry: &Entry, now: Duration) -> bool {
         self.retries(now).any(|(retried, operation)| match entry {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => *id == operation,
-            Entry::WakeFailed { host, .. }
-            | Entry::PlugRestored { host, .. }
-            | Entry::Blocked { code: BlockCode::WakeFailing, host: Some(host), .. }
-            | Entry::BlockLifted { code: BlockCode::WakeFailing, host: Some(host), .. } => {
-                host == retried
+            Entry::WakeFailed { host, .. } | Entry::PlugRestored { host, .. } => host == retried,
+            // A guest that is stuck on the host is blocked between the attempts too.
+            Entry::Blocked { code, host: Some(host), .. }
+            | Entry::BlockLifted { code, host: Some(host), .. } => {
+                host == retried && matches!(code, BlockCode::WakeFailing | BlockCode::GuestWaits)
             }
             _ => false,
         })
