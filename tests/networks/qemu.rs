@@ -75,7 +75,8 @@ pub fn run(cases: &[Case]) -> Result<Report> {
     let qemu = Command::new("timeout")
         .args(["--foreground", TIME_LIMIT, "qemu-system-x86_64"])
         .args(["-nodefaults", "-nic", "none", "-display", "none", "-m", "1G"])
-        .args(["-accel", "kvm", "-accel", "tcg", "-cpu", "qemu64,+rdrand"])
+        // Inside a virtual machine, KVM may be offered and then hang.
+        .args(["-accel", "tcg", "-cpu", "qemu64,+rdrand"])
         .args(["-serial", "stdio", "-serial", "file:results"])
         // The kernel panics when its init ends, and QEMU then exits instead of rebooting.
         .args([
