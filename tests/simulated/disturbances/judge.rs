@@ -106,7 +106,8 @@ impl Comparison<'_> {
 
     pub fn early_stops(&self) -> Vec<String> {
         let early_stop = |guest: Vmid, uptime: Period| {
-            let too_early = uptime.start..uptime.end.saturating_sub(EARLIER_AT_MOST);
+            let allowance = EARLIER_AT_MOST + self.head_start(guest, uptime.start);
+            let too_early = uptime.start..uptime.end.saturating_sub(allowance);
             let stop = self.with.stops(guest).find(|stop| too_early.contains(stop))?;
             let [stop, usual] = [stop, uptime.end].map(|at| self.with.times.shown(at));
             Some(format!("early stop, {stop}: guest {guest} would run until {usual}"))
@@ -118,6 +119,19 @@ impl Comparison<'_> {
             findings.extend(uptimes.into_iter().filter_map(|uptime| early_stop(guest, uptime)));
         }
         findings
+    }
+
+    /// How much earlier than `usual` a guest has started. A disturbance can make a boot seem slower
+    /// by its own length. The next wake then comes earlier, and so does the end of its `min_on`.
+    fn head_start(&self, guest: Vmid, usual: Duration) -> Duration {
+        let Period { start, end } = self.disturbance.period;
+        self.with
+            .uptimes(guest)
+            .iter()
+            .find(|uptime| uptime.contains(&usual))
+            .map(|uptime| usual - uptime.start)
+            .filter(|head_start| *head_start <= end - start)
+            .unwrap_or_default()
     }
 
     fn unexplained_warnings(&self) -> Vec<String> {
