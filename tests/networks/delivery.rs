@@ -108,6 +108,9 @@ fn the_router_must_forward_broadcasts(layout: Layout) -> Result<()> {
 }
 
 fn wake_in_vain(home: &Home) -> Result<()> {
+    // On the fast clock, three rounds take less time than a new port may need to come up.
+    home.wait_until("the bridges forward", || home.network.bridges_forward())?;
+
     home.run(0, "up host2 --no-wait")?;
     home.wait_until("three rounds were sent", || {
         Ok(home.host2()?["wake"]["volleys"].as_u64() >= Some(3))

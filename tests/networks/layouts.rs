@@ -85,6 +85,13 @@ impl Network {
         check_isolated(&[&self.sender, &self.switch, &self.listeners])
     }
 
+    /// Whether all ports of all bridges forward. The kernel notices a new link up to a second late.
+    pub fn bridges_forward(&self) -> Result<bool> {
+        let ports = |machine: &Machine| output_of(machine.command("bridge").arg("link"));
+        let all_ports = ports(&self.sender)? + &ports(&self.switch)?;
+        Ok(all_ports.lines().all(|port| port.contains("state forwarding")))
+    }
+
     fn cabled() -> Result<Network> {
         let sender = Machine::new("sender")?;
         let switch = Machine::new("switch")?;
