@@ -1,6 +1,7 @@
 //! `spot edit` at a terminal, with shell commands in place of an editor.
 
 use std::fs;
+use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, symlink};
 use std::path::{Path, PathBuf};
 
@@ -103,6 +104,23 @@ fn the_new_hours_are_in_force_when_the_command_returns() {
     let agenda = home.json(&["agenda", "--json"]);
     assert_eq!(agenda["windows"][0]["opens"], "2026-11-23T15:00:00Z", "{agenda:#}");
     assert_eq!(home.json(&["status", "--json"])["mode"], "act", "spot.yaml was not loaded");
+}
+
+#[test]
+fn a_host_that_is_on_for_a_condition_is_named_if_that_changes() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let address = listener.local_addr().expect("its address");
+    let policy = POLICY.replace("run: [{ from: '0 20 * * *', for: 1h }]", "when: 'tv = open'");
+    let mut home = Home::of(WORLD, &policy);
+    home.add_config(&format!("signals: {{ tv: {{ port: '{address}' }} }}\n"));
+    let mut service = home.service();
+    service.says("host2 is ready");
+
+    let talk = at_terminal(&home.folder, "sed -i s/open/closed/", "exec \"$SPOT\" edit");
+    let (_, said) = answered(talk, SAVE, "n");
+
+    assert!(said.contains("host2 is on now, and may lose its window: tv is open"), "{said}");
+    assert!(!said.contains("host3 is on now"), "{said}");
 }
 
 #[test]

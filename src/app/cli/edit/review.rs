@@ -2,11 +2,12 @@
 
 use jiff::Timestamp;
 use spot_io::policy_source::{PolicyRevision, read_folder};
+use spot_messages::ReasonCode;
 use spot_model::{HostName, Tier};
-use spot_planner::status::{ModeCode, StateCode, Status};
-use spot_policy::Policy;
+use spot_planner::status::{HostView, ModeCode, StateCode, Status};
 use spot_policy::preview::{no_open_window, preview};
 use spot_policy::text::{Diagnostic, ParsedPolicy, Severity};
+use spot_policy::{Policy, Rule};
 
 use super::draft::Draft;
 use super::target::EditedFile;
@@ -99,11 +100,19 @@ pub fn print_changes(
 
     let now = status.map_or_else(crate::now, |status| status.at);
     let mut changes = preview(before, after, now);
-    for (host, schedule) in lost_windows(before, after, now) {
+    let lost = lost_windows(before, after, now);
+    for &(host, schedule) in &lost {
         // The list may have been cut off, and does not know whether the host is on.
         changes.retain(|change| *change != no_open_window(host));
         changes.extend(describe_loss(host, schedule, after, status));
     }
+
+    let possible_losses = status
+        .iter()
+        .flat_map(|status| &status.hosts)
+        .filter(|host| lost.iter().all(|(listed, _)| **listed != host.name))
+        .filter_map(|host| describe_possible_loss(host, before, after, now));
+    changes.extend(possible_losses);
     check::print_changes("Changes:", &changes, after, now)
 }
 
@@ -140,4 +149,33 @@ fn describe_loss(
     };
     matches!(state, StateCode::On | StateCode::Starting)
         .then(|| format!("{host} is {loss}{consequence}"))
+}
+
+/// Names a host that is on for a schedule whose hours the policy alone does not tell, if such a
+/// schedule of that host changes and no other window is open.
+fn describe_possible_loss(
+    host: &HostView,
+    before: &Policy,
+    after: &Policy,
+    now: Timestamp,
+) -> Option<String> {
+    let name = &host.name;
+    let is_changed = before
+        .rules()
+        .iter()
+        .filter(|rule| rule.hosts.contains(name) && has_variable_hours(rule))
+        .any(|rule| !after.rules().contains(rule));
+    if !is_changed || host.state.is_down() || after.opening(name, now, &[]).is_some() {
+        return None;
+    }
+
+    let reason = host
+        .reasons
+        .iter()
+        .find(|reason| matches!(reason.code, ReasonCode::Window | ReasonCode::Signal))?;
+    Some(format!("{name} is on now, and may lose its window: {}", reason.sentence))
+}
+
+fn has_variable_hours(rule: &Rule) -> bool {
+    rule.when.is_some() || rule.cheapest.is_some() || rule.for_backups.is_some()
 }
