@@ -60,7 +60,7 @@ impl HostAction {
     /// The label of its button, and a description.
     pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
         match self {
-            HostAction::Up if !host.state.is_down() => {
+            HostAction::Up if !host.shown_state().is_down() => {
                 ("Keep on".to_owned(), "It stays on for as long as you choose.".to_owned())
             }
             HostAction::Up => advice!(PAGE, "up"),
@@ -109,7 +109,7 @@ impl HostAction {
     pub(super) fn phrase(self, host: &HostView) -> String {
         let name = &host.name;
         match self {
-            HostAction::Up if !host.state.is_down() => format!("keep {name} on"),
+            HostAction::Up if !host.shown_state().is_down() => format!("keep {name} on"),
             HostAction::Up => format!("turn on {name}"),
             HostAction::Down => format!("turn off {name}"),
             HostAction::Drain => format!("drain {name}"),
@@ -155,7 +155,7 @@ impl HostAction {
             return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
         }
 
-        let first = match host.state {
+        let first = match host.shown_state() {
             StateCode::On | StateCode::Starting => HostAction::Down,
             StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => HostAction::Up,
             _ => return None,

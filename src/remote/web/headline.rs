@@ -152,8 +152,10 @@ pub(super) struct NextChange {
 pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<NextChange> {
     // The hosts that change at each time, by whether they are on afterwards.
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
-    for host in
-        status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
+    for host in status
+        .hosts
+        .iter()
+        .filter(|host| host.switchable() && *host.shown_state() != StateCode::Lost)
     {
         let change = outlook.hours(host).next_change(status.at);
         if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < outlook.end()) {

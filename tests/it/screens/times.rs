@@ -46,6 +46,7 @@ ends: Mon 21:00"
 
     scene.at("Mon 20:03", "host2 has crashed, and spot tries to wake it");
     scene.spot("status");
+    super::web::overview(&mut scene);
 
     scene.at("Mon 20:20", "it has been reset");
     scene.spot("status");
