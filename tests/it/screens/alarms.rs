@@ -89,3 +89,31 @@ events:
     scene.notifications();
     scene.matches("notifications-voter-outside");
 }
+
+#[test]
+fn an_outage_gives_a_slow_shutdown_no_more_time() {
+    let mut scene = Scene::start(
+        "
+home: reference
+hosts: [{ name: host2, state: off }]
+guests:
+  - { vmid: 430, kind: vm, name: windows, host: host2, state: stopped, onboot: true, deaf: true }
+settings: { signals: { mains: online } }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+  guests: [{ match: { name: windows }, prefer: [host2], otherwise: shutdown }]
+  policies:
+    - { name: day, hosts: [host2], run: [{ from: '08:00', to: '20:00' }] }
+    - { name: battery, hosts: [host2], rest_when: { is: mains = battery, for: 5m } }
+begins: Mon 07:30
+events: [{ at: Mon 10:00, signal: { mains: battery } }]
+ends: Mon 10:45",
+    );
+    scene.at("Mon 10:15", "the UPS is on battery, and the shutdown of windows has timed out");
+    scene.notifications();
+    scene.matches("notifications-slow-shutdown-on-battery");
+}

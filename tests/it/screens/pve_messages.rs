@@ -36,6 +36,24 @@ fn a_migration_that_runs_its_replication_job_is_shown_as_a_migration() {
 }
 
 #[test]
+fn a_migration_by_a_person_is_not_taken_for_a_replication_either() {
+    let mut scene = with_replica(
+        "kind: vm, replication_seconds: 600",
+        "restart: true",
+        "events:
+  - { at: Mon 22:00, migrate: { guest: 240, to: host1 } }
+  - { at: Mon 22:58, migrate: { guest: 240, to: host2 } }
+ends: Tue 01:00",
+    );
+    scene.at(
+        "Mon 23:04",
+        "a person began to migrate wiki to host2 just before the end of the window",
+    );
+    scene.spot("why host2");
+    scene.matches("replication-in-manual-migration");
+}
+
+#[test]
 fn a_scheduled_run_is_only_waited_for() {
     let mut scene = with_replica(
         "kind: vm",
