@@ -68,10 +68,9 @@ fn is_recovering(facts: &Facts<'_>) -> Option<bool> {
         CephReading::NotInstalled => true,
         CephReading::TimedOut => false,
     });
-    let calm_status =
-        facts.seen.age(&Question::CephStatus).filter(|_| status_shows_none).map(|age| (age, false));
+    let calm_age = if status_shows_none { facts.seen.age(&Question::CephStatus) } else { None };
 
-    checks.chain(calm_status).min().map(|(_, recovers)| recovers)
+    checks.chain(calm_age.map(|age| (age, false))).min().map(|(_, recovers)| recovers)
 }
 
 /// The last reading of Ceph's status, and when it was requested.

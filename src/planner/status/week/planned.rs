@@ -272,14 +272,14 @@ impl<'p> Outlook<'p> {
         let assumption = self.votes.assumption(variant.course, host);
         let own = OwnHours::new(outlook, &subject.reasons, assumption);
         let mut claims: Vec<_> = own.periods.iter().map(OnClaim::from).collect();
-        match self.votes.vote_is_in_doubt_until(host).filter(|_| assumption.is_hindered) {
+        match self.votes.vote_is_in_doubt_until(host) {
             // Without the turns that are in doubt, the courses disagree on their times.
-            Some(until) => {
+            Some(until) if assumption.is_hindered => {
                 let mut later_turns = variant.voters.clone();
                 later_turns.retain(|(_, from, _)| until <= *from);
                 claims.extend(self.vote_claims(host, &own, &later_turns));
             }
-            None => {
+            Some(_) | None => {
                 claims.extend(self.vote_claims(host, &own, &variant.voters));
                 claims.extend(self.notice_of_present_voter(host, &own, &variant.voters));
             }
