@@ -148,6 +148,7 @@ storages: [{ name: s, shared: true }]
 guests:
   - { vmid: 100, kind: vm, host: b, disks: [{ storage: s }] }
   - { vmid: 101, kind: vm, host: b, ha: started, disks: [{ storage: s }] }
+  - { vmid: 102, kind: ct, host: b, disks: [{ storage: s }] }
 ";
 
     /// A request for a guest, and its parameters.
@@ -157,6 +158,7 @@ guests:
     const START: Call = ("b/qemu/100/status/start", &[]);
     const GO: Call = ("b/qemu/100/migrate", &[("target", "a"), ("online", "1")]);
     const BACK: Call = ("a/qemu/100/migrate", &[("target", "b"), ("online", "1")]);
+    const RESTART_ELSEWHERE: Call = ("b/lxc/102/migrate", &[("target", "a"), ("restart", "1")]);
     const STOP_MANAGED: Call = ("b/qemu/101/status/shutdown", &[]);
     const START_MANAGED: Call = ("b/qemu/101/status/start", &[]);
     const HIBERNATE: Call = ("b/qemu/100/status/suspend", &[("todisk", "1")]);
@@ -220,6 +222,17 @@ guests:
         for expected in [false, false, true] {
             world.apply_event(&Event::HibernationFails(Vmid(100)));
             assert_eq!(flaps(&mut world, &[HIBERNATE]), [expected]);
+        }
+    }
+
+    #[test]
+    fn a_migration_that_died_before_it_stopped_its_container_may_be_repeated() {
+        let mut world = World::read(WORLD).unwrap();
+        world.has_news();
+
+        for _ in 0..3 {
+            world.apply_event(&Event::TaskVanishes { kind: "vzmigrate".into(), guest: None });
+            assert_eq!(flaps(&mut world, &[RESTART_ELSEWHERE]), [false]);
         }
     }
 

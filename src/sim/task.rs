@@ -530,7 +530,13 @@ impl World {
     fn end_by_injected_failure(&mut self, id: TaskId, step: &Step) -> ControlFlow<()> {
         let task = &self.tasks[&id];
         match (task.failure, step) {
-            (Some(InjectedFailure::Vanishes), _) => self.end_task(id, EXIT_UNEXPECTED),
+            (Some(InjectedFailure::Vanishes), _) => {
+                // It has done no work, and so has not interrupted a container either.
+                if let (TaskAction::Migrate { .. }, Some(guest)) = (&task.action, task.guest) {
+                    self.flapping.may_retry(self.now, guest);
+                }
+                self.end_task(id, EXIT_UNEXPECTED);
+            }
             (Some(InjectedFailure::Idle), _) => {
                 self.flapping.new_reason();
                 self.end_task(id, EXIT_OK);
