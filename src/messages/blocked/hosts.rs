@@ -38,7 +38,11 @@ pub(super) const ROWS: &[Row] = &[
         "{host} is on, but outside the cluster: its API answers, and the other hosts do not see it",
         "at its console: `systemctl restart corosync pve-cluster`, then `pvecm status`; else check its network",
     ),
-    ("low_absent", "{host} is off, although it should always be on (tier low)", "switch {host} on"),
+    (
+        "low_absent",
+        "{host} is off, although it should always be on (tier low)",
+        "switch {host} on, unless it is rebooting",
+    ),
     (
         "not_ready",
         "{host} is on but not ready: {why}",

@@ -10,8 +10,8 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "rescue_impossible/by_hand",
-        "the cluster has too few votes; {host} has {votes}, and was shut down manually",
-        "[spot up {host}]",
+        "the cluster has too few votes; {host} has {votes}, and was shut down or rebooted manually",
+        "unless it is rebooting, switch it on, or [spot up {host}]",
     ),
     (
         "rescue_impossible/frozen",

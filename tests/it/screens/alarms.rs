@@ -117,3 +117,14 @@ ends: Mon 10:45",
     scene.notifications();
     scene.matches("notifications-slow-shutdown-on-battery");
 }
+
+#[test]
+fn the_alarm_about_a_reboot_of_the_majority_does_not_rule_that_reboot_out() {
+    let home = HOME.replace("here: host1", "here: outside");
+    let hosts = "hosts: [{ name: host1, votes: 3 }]";
+    let mut scene =
+        Scene::start(&format!("{home}\n{hosts}\nevents: [{{ at: Mon 19:08, reboot: host1 }}]"));
+    scene.at("Mon 19:30", "host1 was rebooted without a drain, and took the quorum with it");
+    scene.notifications();
+    scene.matches("notifications-reboot-of-majority");
+}
