@@ -1,4 +1,4 @@
-//! The help for guessed keys: for the hours in which a host is off, and from `spot.yaml`.
+//! The help for guessed keys: for the hours in which a host is off, and from other places.
 
 use spot_yaml::diagnostic::{Diagnostic, FaultKind};
 
@@ -14,6 +14,8 @@ const HOURS_OFF_HELP: &str = "a policy names the hours in which its hosts are on
     01:00 to 07:00, give it `run: [{ from: \"07:00\", to: \"01:00\" }]`";
 const HOLIDAYS_HELP: &str = "write `except: [\"12-24..01-02\"]` at the top of the file or in a \
     policy; for a single holiday, run `spot down HOST --from DATE --until DATE`";
+const GUEST_RULE_HELP: &str =
+    "this is a rule for guests; move it under `guests:`, and add that line if it is missing";
 const SECOND_ACCEPT_HELP: &str =
     "write both in one list: `accept: [{ problem: … }, { problem: … }]`";
 
@@ -31,6 +33,10 @@ pub(crate) fn improve_help(fault: &mut Diagnostic) {
         }
         FaultKind::UnknownKey | FaultKind::MisspeltKey if means_holidays => {
             HOLIDAYS_HELP.to_owned()
+        }
+        // `spot` suggests such rules, and people append them to the last section of the file.
+        FaultKind::UnknownKey if key == "match" && fault.path.starts_with("policies") => {
+            GUEST_RULE_HELP.to_owned()
         }
         // A misspelt `min_off` has its own help, and a guest's rule names no hours of a host.
         FaultKind::UnknownKey if means_off && !fault.path.starts_with("guests") => {
@@ -62,6 +68,13 @@ mod tests {
             policy.opening(&"host3".into(), at, &[]).is_some()
         };
         assert_eq!([23, 24].map(is_on), [true, false]);
+    }
+
+    #[test]
+    fn a_guest_rule_among_the_schedules_is_sent_to_its_section() {
+        let text = "policies:\n  - { match: { name: wiki }, otherwise: shutdown }\n".to_owned();
+        let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
+        assert!(faults.iter().any(|fault| fault.help.contains("under `guests:`")), "{faults:?}");
     }
 
     #[test]
