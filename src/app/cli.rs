@@ -432,7 +432,7 @@ pub struct SimulateArgs {
     /// Inject random failures, using this seed
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// A file of events that happen in the simulated cluster, with their times
+    /// A list of events in the simulated cluster, such as [{ after: 2h, crash: host2 }]
     #[arg(long, value_name = "FILE")]
     pub script: Option<PathBuf>,
     /// Log every API request as a line of JSON

@@ -26,13 +26,14 @@ section! {
     pub struct GuestRule {
         /// The guests that this rule applies to; all given properties must match.
         "match" matches: Match = MATCH, Match::default(), needs MATCH_HELP;
-        /// Hosts in order of preference. The guest runs on the first that is ready and is on for
-        /// running guests, as by its schedule or `spot up`, and not only for a job such as a backup.
+        /// Hosts in order of preference. The guest runs on the first one that is ready and wanted
+        /// for guests, for example by its schedule or `spot up`. A host that is on only for a backup
+        /// or for its vote does not count.
         "prefer" prefer: Vec<HostName> = HOSTS, Vec::new();
         /// What happens when its host sleeps and no host of `prefer` is on: `migrate` (any other
-        /// host), `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what
-        /// happens if PVE refuses that. The default is `keep-awake` with `pinned`, and `shutdown`
-        /// with `preemptible`.
+        /// host), `shutdown`, `keep-awake`, or `{ hibernate: { else: … } }`, where `else` says
+        /// what happens if PVE refuses that. The default is `keep-awake` with `pinned`, and
+        /// `shutdown` with `preemptible`.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
         /// With `wait`, or with the keys below, the guest is not shut down, hibernated or moved by
         /// a restart while it is in use. With `ignore`, the guest does not count as in use, however

@@ -31,7 +31,8 @@ section! {
     pub struct HostSettings {
         /// `low` is always on: never powered off, and woken again after a power cut if it has a
         /// `mac`. `medium` and `high` are powered off unless they have a reason to be on, such as a
-        /// schedule.
+        /// schedule. Choose `high` for the hosts that draw the most power: if only some hosts can
+        /// be off, they go first.
         "tier" tier: Tier = word::<Tier>(), Tier::High,
             needs "write `tier: low`, `medium` or `high`: what it costs to run; `low` is always on";
         /// The MAC address of the network card that receives magic packets, or a list of them.
@@ -167,7 +168,8 @@ section! {
     struct WrittenServes {
         /// A storage that others use.
         "storage" storage: Option<String> = STORAGE, None;
-        /// What makes the storage needed: `guests` that use it, or `backups` to it.
+        /// What makes the storage needed: `guests` that use it, or `backups` to it. It is
+        /// required with `storage`.
         "busy_when" busy_when: Option<BusyWhen> = word::<BusyWhen>(), None;
         /// The QDevice's server runs on this host.
         "qnetd" qnetd: Option<bool> = FLAG, None;
