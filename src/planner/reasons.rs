@@ -25,6 +25,7 @@ pub(crate) mod guest_phase;
 pub(crate) mod hook_scripts;
 pub mod identity;
 pub mod idle;
+pub mod idle_level;
 pub mod in_use;
 pub mod knock;
 mod later;
