@@ -189,7 +189,7 @@ impl Browser {
         panic!("never said {text}: {}", shown.as_str().unwrap_or_default());
     }
 
-    /// A live update may replace the element between finding and clicking it.
+    /// A live update may remove the element between finding and clicking it.
     async fn click(&self, selector: &str) {
         for _ in 0..10 {
             let element = self.client.find(Locator::Css(selector)).await.expect(selector);
@@ -395,31 +395,96 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
     });
 }
 
+/// From now on the overview changes only with `change()`, and gets that update without delay. Each
+/// one adds or removes rows above the cards, which moves them, and changes their reasons.
+const CHANGES_ON_DEMAND: &str = r#"
+const [realFetch, original] = [window.fetch, document.documentElement.outerHTML];
+let changes = 0;
+window.change = () => {
+    changes++;
+    document.dispatchEvent(new Event("action-done"));
+};
+window.isCurrent = () => document.querySelector(".why").textContent === `Changed ${changes} times.`;
+window.fetch = async (address, options) => {
+    if (address !== location.href) return realFetch(address, options);
+    const page = new DOMParser().parseFromString(original, "text/html");
+    for (const why of page.querySelectorAll(".why")) why.textContent = `Changed ${changes} times.`;
+    const rows = "<p>One</p><p>more</p><p>row</p>".repeat(changes % 2);
+    page.getElementById("hosts").insertAdjacentHTML("afterbegin", rows);
+    return { ok: true, text: async () => page.documentElement.outerHTML };
+};
+"#;
+const TURN_ON_HOST3: &str = "document.querySelector(\"a[href='/ask/up/host3']\")";
+
+async fn open_changing_overview(home: &Home, browser: &Browser) {
+    browser.log_in(home).await;
+    browser.until(TURN_ON_HOST3).await;
+    browser.script(CHANGES_ON_DEMAND).await;
+    change_overview(browser).await;
+}
+
+async fn change_overview(browser: &Browser) {
+    browser.script("change()").await;
+    browser.until("isCurrent()").await;
+}
+
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
-fn a_live_update_keeps_the_focus_on_the_heading_of_a_folded_section() {
+fn a_press_that_is_held_across_an_update_is_a_click() {
     play(async |home, browser| {
-        browser.goto(&home.url("/host/host2")).await;
-        let heading = "document.querySelector('[data-live] details[id] > summary')";
-        browser.until(&format!("{heading} !== null")).await;
+        browser.emulate(1400, "light").await;
+        open_changing_overview(home, browser).await;
+        browser.script("document.addEventListener('pointerdown', change)").await;
 
-        // From now on every live part seems to have changed in each turn.
-        let script = format!(
-            "const realFetch = window.fetch;
-             window.fetch = async (...request) => {{
-                 const page = await (await realFetch(...request)).text();
-                 return new Response(page.replaceAll(' data-live', ` data-at=${{Date.now()}} data-live`));
-             }};
-             window.heading = {heading};
-             window.heading.focus();
-             return window.heading.parentElement.id;"
+        let middle = format!(
+            "const box = {TURN_ON_HOST3}.getBoundingClientRect();
+             return {{ x: box.x + box.width / 2, y: box.y + box.height / 2 }}"
         );
-        let section = browser.script(&script).await;
+        let mouse = async |kind: &str, at: &Value| {
+            let event = json!({ "type": kind, "x": at["x"], "y": at["y"], "button": "left",
+                "clickCount": 1 });
+            browser.chromium("Input.dispatchMouseEvent", event).await;
+        };
+        let finger = async |kind: &str, points: Value| {
+            let event = json!({ "type": kind, "touchPoints": points });
+            browser.chromium("Input.dispatchTouchEvent", event).await;
+        };
+        let dialog_opens_and_update_follows = async || {
+            browser.dialog_says("Turn on host3?").await;
+            browser.script("document.querySelector('dialog').close()").await;
+            browser.until("isCurrent()").await;
+        };
 
-        browser.until("!window.heading.isConnected").await;
-        let focused = "const focused = document.activeElement;
-                       return [focused.localName, focused.parentElement.id]";
-        assert_eq!(browser.script(focused).await, json!(["summary", section]));
+        let point = browser.script(&middle).await;
+        mouse("mousePressed", &point).await;
+        mouse("mouseReleased", &point).await;
+        dialog_opens_and_update_follows().await;
+
+        finger("touchStart", json!([browser.script(&middle).await])).await;
+        finger("touchEnd", json!([])).await;
+        dialog_opens_and_update_follows().await;
+
+        // A press that never ends delays the update, but does not prevent it.
+        mouse("mousePressed", &browser.script(&middle).await).await;
+        browser.until("isCurrent()").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn an_update_keeps_the_focus_and_the_selected_text() {
+    play(async |home, browser| {
+        open_changing_overview(home, browser).await;
+        let select = "const text = document.querySelector('.why').firstChild;
+            getSelection().setBaseAndExtent(text, 0, text, 'Changed 1 times'.length)";
+        browser.script(&format!("{TURN_ON_HOST3}.focus(); {select}")).await;
+
+        change_overview(browser).await;
+        change_overview(browser).await;
+
+        let kept =
+            format!("return [document.activeElement === {TURN_ON_HOST3}, String(getSelection())]");
+        assert_eq!(browser.script(&kept).await, json!([true, "Changed 3 times"]));
     });
 }
 
@@ -759,8 +824,7 @@ fn another_hour_is_confirmed_with_its_end() {
             "the header has one line: {height}"
         );
 
-        // A live update may replace the form between finding and clicking it.
-        browser.script("document.querySelector('form.hour button').click()").await;
+        browser.click("form.hour button").await;
         let said = "document.querySelector('[role=status]').innerText";
         browser.until(&format!("{said}.includes('host2 stays on until 08:20')")).await;
         assert_eq!(browser.script(CONTRAST).await, json!([]));

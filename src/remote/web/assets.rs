@@ -8,7 +8,11 @@ use axum::routing::get;
 use super::Web;
 
 const STYLE: &str = concat!(include_str!("page/theme.css"), include_str!("page/style.css"));
-const SCRIPT: &str = concat!(include_str!("page/live.js"), include_str!("page/actions.js"));
+const SCRIPT: &str = concat!(
+    include_str!("page/update.js"),
+    include_str!("page/live.js"),
+    include_str!("page/actions.js")
+);
 /// What a phone needs to put the page on its home screen.
 const MANIFEST: &[u8] = include_bytes!("page/manifest.json");
 

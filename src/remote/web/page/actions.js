@@ -50,7 +50,8 @@
       for (const field of fields) edited.searchParams.set(field.name, field.type === "checkbox" ? field.checked : field.value);
       try {
         const fresh = (await parsed(await fetch(edited))).getElementById("effects");
-        if (fresh && edit === lastEdit) form.querySelector("#effects").replaceChildren(...fresh.childNodes);
+        await noPress();
+        if (fresh && edit === lastEdit) updateInPlace(form.querySelector("#effects"), fresh);
       } catch (_) { /* The button then shows the preview first. */ }
     };
     for (const field of fields) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++lastEdit));
@@ -89,7 +90,7 @@
   dialog.setAttribute("aria-labelledby", "dialog-title");
   // Only the response to the latest request is shown.
   let lastRequest = 0;
-  // The address of the link that opened the dialog. A live update may replace the link itself.
+  // The link that opened the dialog. It gets the focus back, also if its label has changed meanwhile.
   let opener = null;
 
   const show = (title, ...content) => {
@@ -155,7 +156,7 @@
 
     if (control.matches("a[href^='/ask/']")) {
       event.preventDefault();
-      if (!dialog.open) opener = control.getAttribute("href");
+      if (!dialog.open) opener = control;
       load(control.href);
     } else if (control.matches("dialog .back")) {
       event.preventDefault();
@@ -176,6 +177,6 @@
   dialog.addEventListener("close", () => {
     if (dialog.open) return;
     dialog.replaceChildren();
-    [...document.links].find((link) => link.getAttribute("href") === opener)?.focus({ preventScroll: true });
+    opener?.focus({ preventScroll: true });
   });
 })();

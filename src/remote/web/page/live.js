@@ -1,16 +1,12 @@
-// Live updates. The service reports the end of each turn; the page then fetches itself and replaces
+// Live updates. The service reports the end of each turn; the page then fetches itself and updates
 // the parts that differ. Without this script the page works, but must be reloaded.
-"use strict";
 (() => {
   const parts = () => [...document.querySelectorAll("[data-live][id]")];
   const indicator = document.getElementById("live");
   const announcer = document.getElementById("said");
   const RECONNECT_MS = 3000;
   const FETCH_TIMEOUT_MS = 20000;
-  const TYPING_MS = 300;
   const LOG_IN_FIRST = 401;
-  // Each part as the service sent it, so that what the reader opens or scrolls is no difference.
-  const received = new Map(parts().map((part) => [part.id, part.outerHTML]));
   let busy = false;
   let renewAgain = false;
   // Closed while the page is hidden, because browsers limit the connections to one server.
@@ -23,30 +19,12 @@
     indicator.textContent = words;
   };
 
-  // What a control is recognised by after an update, even if its label has changed.
-  const identity = (control) => {
-    if (control.id) return `#${control.id}`;
-    if (control.matches("summary")) return control.parentElement.id && `summary of #${control.parentElement.id}`;
-    return control.getAttribute("href");
-  };
-
-  const scrollAreas = (part) => [...part.querySelectorAll("[tabindex='0']")];
-
-  // Replaces a part of the page, and keeps its focus, opened details and scroll positions.
-  const replacePart = (old, fresh) => {
-    const focused = old.contains(document.activeElement) && identity(document.activeElement);
-    const opened = [...old.querySelectorAll("details[open][id]")].map((details) => details.id);
-    const positions = scrollAreas(old).map((area) => [area.scrollLeft, area.scrollTop]);
-    const next = document.importNode(fresh, true);
-    old.replaceWith(next);
-    for (const id of opened) document.getElementById(id)?.setAttribute("open", "");
-    scrollAreas(next).forEach((area, index) => {
-      if (positions[index]) [area.scrollLeft, area.scrollTop] = positions[index];
-    });
-    if (focused) {
-      const controls = [...next.querySelectorAll("a, button, [tabindex], summary")];
-      controls.find((control) => identity(control) === focused)?.focus({ preventScroll: true });
-    }
+  // Details that have moved to another list are new nodes, and are opened again.
+  const updatePart = (part, fresh) => {
+    if (!fresh) return;
+    const opened = [...part.querySelectorAll("details[open][id]")].map((details) => details.id);
+    updateInPlace(part, fresh);
+    for (const id of opened) document.getElementById(id)?.toggleAttribute("open", true);
   };
 
   const states = () =>
@@ -62,13 +40,9 @@
       if (answer.status === LOG_IN_FIRST) { location.reload(); return; }
       if (!answer.ok) throw new Error(answer.statusText);
       const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
+      await noPress();
       const before = states();
-      for (const old of parts()) {
-        const now = fresh.getElementById(old.id);
-        if (!now || now.outerHTML === received.get(old.id)) continue;
-        received.set(old.id, now.outerHTML);
-        replacePart(old, now);
-      }
+      for (const part of parts()) updatePart(part, fresh.getElementById(part.id));
       const news = states().filter((state) => !before.includes(state));
       if (news.length && announcer) announcer.textContent = news.join(", ");
       document.documentElement.dataset.renewed = String(Number(document.documentElement.dataset.renewed || 0) + 1);
