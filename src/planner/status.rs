@@ -15,6 +15,7 @@ mod counters;
 mod doors;
 mod energy;
 mod escaping;
+mod guest_refusals;
 mod guests;
 mod history;
 mod hosts;
@@ -45,6 +46,7 @@ use doors::doors;
 pub use doors::{DoorState, DoorView, Reopening, door_is_open};
 pub use energy::{EnergyView, MonthView};
 pub use escaping::{escaped, needs_escape};
+pub use guest_refusals::{GuestRefusal, GuestRefusals};
 use guests::guests;
 pub use guests::{
     GuestLeaseView, GuestRuleView, GuestView, ImmobileGuestView, OtherwiseCode, RunCode,
@@ -434,6 +436,7 @@ pub struct Published {
     /// The guests that the status leaves out, because they were never seen running.
     pub stopped: Vec<GuestView>,
     pub templates: Vec<GuestView>,
+    pub guest_refusals: GuestRefusals,
     /// Counts since the service started.
     pub tally: Counters,
     /// The valid notification links that keep a host on for another hour. With them, the web server
@@ -455,6 +458,7 @@ impl Published {
             backups: Vec::new(),
             stopped: Vec::new(),
             templates: Vec::new(),
+            guest_refusals: GuestRefusals::default(),
             tally: Counters::default(),
             links: Default::default(),
             vote_outlook: Default::default(),

@@ -45,6 +45,7 @@ mod prose;
 mod real_time;
 mod schedules;
 mod socket;
+mod state_badge;
 mod successor;
 mod under_way;
 mod week;

@@ -21,6 +21,7 @@ mod down;
 mod drain_freeze;
 mod failed_hooks;
 mod guest;
+mod guest_refusals;
 mod instructions;
 mod job;
 mod knock;

@@ -359,6 +359,7 @@ impl<S: Backend> Service<S> {
             policy,
             backups,
             templates: templates(seen),
+            guest_refusals: Default::default(),
             tally: Counters::default(),
             links: ledger.links.clone(),
             vote_outlook: plan.reports.vote_outlook.clone(),
@@ -371,6 +372,7 @@ impl<S: Backend> Service<S> {
         let now = self.backend.now();
         let ledger = self.store.ledger();
         let mut published = self.describe(&plan, &seen, ledger, now);
+        published.guest_refusals = self.context(&seen, now).guest_refusals(&published);
 
         let Published { status, policy, stopped, .. } = &mut published;
         status.energy = self.energy.view(ledger, self.settings.price.as_ref());

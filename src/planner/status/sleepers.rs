@@ -29,7 +29,8 @@ impl Status {
         sleepers
     }
 
-    fn runs_spot(&self, host: &HostName) -> bool {
+    /// Whether `spot` itself runs on the host, or in one of its guests.
+    pub fn runs_spot(&self, host: &HostName) -> bool {
         self.guests
             .iter()
             .filter(|guest| guest.host == *host)

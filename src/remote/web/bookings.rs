@@ -8,6 +8,7 @@ use spot_model::HostName;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{BookingView, HostView, escaped};
 
+use super::buttons::HostAction;
 use super::page::{PageContext, encoded, host_path};
 
 /// The length that the form proposes for a booking to be on.
@@ -32,6 +33,15 @@ pub(super) fn address(
     format!("/ask/{action}/{}?from={from}&until={until}", encoded(host.as_str()))
 }
 
+/// Whether the host can be booked to be on or off.
+pub(super) fn is_possible(ctx: &PageContext<'_>, wants: Wants, host: &HostView) -> bool {
+    let action = match wants {
+        Wants::On => HostAction::Up,
+        Wants::Off => HostAction::Down,
+    };
+    host.may_sleep() && !action.is_refused(ctx.status(), host)
+}
+
 /// The buttons of a host. Their forms propose tomorrow: its morning to be on, all of it to be off.
 pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let proposals = || {
@@ -51,8 +61,10 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         @if ctx.offers_actions() && host.switchable() && let Some(proposals) = proposals() {
             p.book {
                 @for (label, wants, times) in proposals {
-                    a.button href=(address(ctx, wants, &host.name, times)) {
-                        span.unseen { (escaped(host.name.as_str())) ": " } (label)
+                    @if is_possible(ctx, wants, host) {
+                        a.button href=(address(ctx, wants, &host.name, times)) {
+                            span.unseen { (escaped(host.name.as_str())) ": " } (label)
+                        }
                     }
                 }
             }

@@ -128,39 +128,72 @@ impl HostAction {
     }
 
     /// Whether the action makes sense for the host's current state.
-    pub(super) fn applies_to(self, host: &HostView) -> bool {
-        let switchable = host.switchable();
+    pub(super) fn applies_to(self, status: &Status, host: &HostView) -> bool {
         let on = is_on(host);
-        match self {
-            HostAction::Up => switchable,
+        let is_useful = match self {
+            HostAction::Up => host.may_sleep(),
             // A wake can be cancelled before the host is up.
-            HostAction::Down => switchable && (on || host.state == StateCode::Starting),
-            HostAction::Drain => host.tier.is_some() && on && !host.frozen && !host.draining,
+            HostAction::Down => host.may_sleep() && (on || host.state == StateCode::Starting),
+            HostAction::Drain => host.tier.is_some() && on && !host.draining,
             HostAction::Undrain => host.draining,
             HostAction::Release => !host.draining && (!host.leases.is_empty() || host.testing_wake),
-            HostAction::TestWake => switchable && on && !host.proven && !host.testing_wake,
+            HostAction::TestWake => host.may_sleep() && on && !host.proven && !host.testing_wake,
             HostAction::Freeze => host.tier.is_some() && !host.frozen,
             HostAction::Unfreeze => host.frozen,
-            // Undo is offered only as the main button, never in the list of actions.
+            // Undo is offered only as a main button, never in the list of actions.
             HostAction::Undo => false,
+        };
+        is_useful && !self.is_refused(status, host)
+    }
+
+    /// Whether the status shows that the service would refuse the action.
+    pub(super) fn is_refused(self, status: &Status, host: &HostView) -> bool {
+        let must_stay_on = || host.frozen || status.runs_spot(&host.name);
+        match self {
+            HostAction::Up | HostAction::Drain => host.frozen,
+            HostAction::Down => must_stay_on(),
+            HostAction::TestWake => {
+                let is_requested = host.leases.iter().any(|lease| lease.wants == Wants::On);
+                must_stay_on() || host.draining || is_requested
+            }
+            HostAction::Undrain
+            | HostAction::Release
+            | HostAction::Freeze
+            | HostAction::Unfreeze
+            | HostAction::Undo => false,
         }
     }
 
-    /// The action of the host's main button.
-    pub(super) fn primary(status: &Status, host: &HostView) -> Option<HostAction> {
+    /// The one or two buttons on the host's card. That which ends a freeze or a drain comes first.
+    pub(super) fn main(status: &Status, host: &HostView) -> Vec<HostAction> {
         if host.frozen {
-            return HostAction::Unfreeze.applies_to(host).then_some(HostAction::Unfreeze);
+            return vec![HostAction::Unfreeze];
         }
+
+        let switch = HostAction::switch(status, host);
+        if host.draining {
+            return [HostAction::Undrain].into_iter().chain(switch).collect();
+        }
+        match switch {
+            Some(HostAction::Down) if host.state == StateCode::On => {
+                vec![HostAction::Down, HostAction::Up]
+            }
+            switch => switch.into_iter().collect(),
+        }
+    }
+
+    /// The action that turns the host on or off, or cancels that.
+    fn switch(status: &Status, host: &HostView) -> Option<HostAction> {
         if let Some(down) = pending_down(status, host) {
             return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
         }
 
-        let first = match host.shown_state() {
+        let action = match host.shown_state() {
             StateCode::On | StateCode::Starting => HostAction::Down,
             StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => HostAction::Up,
             _ => return None,
         };
-        first.applies_to(host).then_some(first)
+        action.applies_to(status, host).then_some(action)
     }
 }
 
@@ -219,20 +252,26 @@ pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s
     pending_down(status, host).filter(|down| down.hold.is_none())
 }
 
-/// The label and the address of the button for a command that a sentence offers.
-pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(String, String)> {
-    let host = hosts.iter().find(|host| host.name.as_str() == offer.host)?;
+/// The label and the address of the button for a command that a sentence offers, unless that would
+/// be refused now.
+pub(super) fn offered(offer: &SuggestedCommand, status: &Status) -> Option<(String, String)> {
+    let host = status.hosts.iter().find(|host| host.name.as_str() == offer.host)?;
     if offer.verb == Verb::CancelBooking {
         return Some(("cancel the booking".to_owned(), "/week#bookings".to_owned()));
     }
 
-    let label = match offer.verb.into() {
+    let action = HostAction::from(offer.verb);
+    if action.is_refused(status, host) {
+        return None;
+    }
+
+    let label = match action {
         // Messages offer `up` for when the host is off, so the label ignores the host's present
         // state.
         HostAction::Up => format!("turn on {}", host.name),
         action => action.phrase(host),
     };
-    Some((label, address(offer.verb.into(), host)))
+    Some((label, address(action, host)))
 }
 
 /// Percent-encodes `text` for a URL.

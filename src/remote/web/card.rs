@@ -11,7 +11,9 @@ use spot_planner::status::{
 };
 
 use super::page::{PageContext, host_path, is_skipped_backup};
-use super::{another_hour, bookings, buttons, day_bar, guests, host_controls, problem_titles};
+use super::{
+    another_hour, bookings, buttons, day_bar, guests, host_controls, problem_titles, state_badge,
+};
 
 /// The card of the overview; the host's page has the rest.
 pub(super) fn card(
@@ -55,10 +57,6 @@ pub(super) fn framed(
     let name = escaped(host.name.as_str());
     let status = ctx.status();
     let down = buttons::turning_off(status, host);
-    let (word, since) = match down {
-        Some(down) => ("turning off".to_owned(), Some(down.since)),
-        None => (host.shown_state().word().to_owned(), host.state_since(&status.operations)),
-    };
 
     html! {
         article.host data-state=(host.shown_state()) data-going[down.is_some()]
@@ -66,8 +64,8 @@ pub(super) fn framed(
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }
                 p.standing {
-                    span.state { (word) }
-                    @if let Some(since) = since { span.since { " since " (ctx.when(since)) } }
+                    (state_badge::badges(status, host))
+                    (state_badge::since(ctx, host))
                 }
             }
             div.switches { (host_controls::main_buttons(ctx, host)) }
@@ -188,6 +186,7 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
         NextSwitch::Off { at, certain: false } => {
             html! { (stays) " on until at least " (ctx.when(*at)) "." }
         }
+        NextSwitch::StaysOn if host.draining => html! { (stays) " on until it is undrained." },
         NextSwitch::StaysOn => html! {
             (stays) " on all week"
             @match host.next_reason.as_ref().map(|later| later.kind) {

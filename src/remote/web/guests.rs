@@ -5,8 +5,8 @@ use maud::{Markup, html};
 use spot_messages::{advice, list, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
-    CommandState, CommandView, CommandWant, GuestView, HostView, LeaseView, OtherwiseCode, RunCode,
-    StateCode, escaped,
+    CommandState, CommandView, CommandWant, GuestRefusals, GuestView, HostView, LeaseView,
+    OtherwiseCode, RunCode, StateCode, escaped,
 };
 
 use super::buttons::{release_guest, start_guest, stop_guest};
@@ -151,7 +151,8 @@ fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
 }
 
 fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
-    is_stopped(ctx, guest) && guest.asked.is_none()
+    let is_refused = ctx.published.guest_refusals.starts.contains_key(&guest.vmid);
+    is_stopped(ctx, guest) && guest.asked.is_none() && !is_refused
 }
 
 /// The longest lease that the user who is logged in has for this guest.
@@ -194,7 +195,8 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     }
 
     let is_stopping = stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended());
-    if guest.started_on_request && !is_stopping {
+    let is_stop_refused = ctx.published.guest_refusals.stops.contains_key(&guest.vmid);
+    if guest.started_on_request && !is_stopping && !is_stop_refused {
         let meaning = "The guest is shut down, so that its host can sleep.";
         offered.push((stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned())));
     } else if request_of_user(ctx, guest).is_some() {
@@ -260,7 +262,13 @@ fn remarks(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
 fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let status = ctx.status();
     let host = status.hosts.iter().find(|host| host.name == guest.host);
+    let GuestRefusals { starts, stops } = &ctx.published.guest_refusals;
     html! { dl {
+        @for (title, refusals) in [("Cannot be started", starts), ("Cannot be stopped", stops)] {
+            @if let Some(refusal) = refusals.get(&guest.vmid) {
+                dt { (title) } dd { (ctx.sentence(&refusal.sentence)) " " (ctx.text(&refusal.remedy)) }
+            }
+        }
         @if guest.name.is_none() { dt { "Name" } dd { "Not known yet. PVE reports it only while the host is on." } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }

@@ -171,7 +171,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
 
 /// Whether the remedy of a reason has a button that the main button of the host does not replace.
 fn is_worth_showing(ctx: &PageContext<'_>, host: &HostView, remedy: &Text) -> bool {
-    let main = HostAction::primary(ctx.status(), host);
+    let main = HostAction::main(ctx.status(), host).first().copied();
     // For a frozen host only the main button, which unfreezes it, has an effect.
     !host.frozen && offered_actions(remedy).iter().any(|action| Some(*action) != main)
 }

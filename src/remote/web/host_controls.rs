@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use spot_messages::BlockCode;
-use spot_planner::status::{CommandState, CommandView, HostView, StateCode, escaped};
+use spot_planner::status::{CommandState, CommandView, HostView, escaped};
 
 use super::bookings;
 use super::buttons::{HostAction, address};
@@ -23,18 +23,8 @@ pub(super) fn main_buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-/// The primary action, and then "Keep on" for a host that is on and can be turned off.
 fn main_actions(ctx: &PageContext<'_>, host: &HostView) -> Vec<HostAction> {
-    if !ctx.offers_actions() {
-        return Vec::new();
-    }
-
-    match HostAction::primary(ctx.status(), host) {
-        Some(HostAction::Down) if host.state == StateCode::On => {
-            vec![HostAction::Down, HostAction::Up]
-        }
-        primary => primary.into_iter().collect(),
-    }
+    if ctx.offers_actions() { HostAction::main(ctx.status(), host) } else { Vec::new() }
 }
 
 /// The commands for a host that are under way, late, refused or cancelled.
@@ -81,7 +71,8 @@ pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let mut offered: Vec<HostAction> = Vec::new();
     if ctx.offers_actions() {
         offered.extend(
-            HostAction::all().filter(|action| action.applies_to(host) && !main.contains(action)),
+            HostAction::all()
+                .filter(|action| action.applies_to(ctx.status(), host) && !main.contains(action)),
         );
     }
     let offers_bookings = ctx.offers_actions() && host.switchable();

@@ -153,7 +153,6 @@ impl<'a> PageContext<'a> {
 
     /// A sentence with buttons in place of the commands that it offers.
     pub(super) fn text(&self, text: &Text) -> Markup {
-        let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
         let text = text.reworded(|words, _| web_user::unmarked(words));
         let text = self.local.with_names(&text, &self.names);
         let pieces = text.pieces().into_iter().filter(|(piece, _)| !piece.is_empty());
@@ -162,7 +161,8 @@ impl<'a> PageContext<'a> {
         html! {
             @for (place, (piece, offer)) in pieces.enumerate() {
                 @if let Some(offer) = offer
-                    && let Some((label, address)) = buttons::offered(offer, hosts) {
+                    && self.offers_actions()
+                    && let Some((label, address)) = buttons::offered(offer, self.status()) {
                     @if offer.until { @if place == 0 { "Until you " } @else { "until you " } }
                     @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
                     a.offer href=(address) { (escaped(&label)) }

@@ -14,7 +14,7 @@ use spot_planner::status::{ClusterHistory, HostView, escaped};
 
 use super::chart::{Chart, Row, booked_off, code, in_words};
 use super::page::{PageContext, host_path};
-use super::{Web, bookings, energy, login, windows};
+use super::{Web, bookings, energy, login, state_badge, windows};
 
 /// Less energy than this would be shown as 0.0 kWh.
 const SHOWN_WATT_HOURS: u64 = 50;
@@ -39,7 +39,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 (coming_chart.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
                     div.lane data-state=(host.shown_state()) {
-                        p.name { (link(hours)) " " span.state { (host.shown_state().word()) } }
+                        p.name { (link(hours)) " " (state_badge::badges(ctx.status(), host)) }
                         (coming_bar(&coming_chart, hours))
                         (bookings::buttons(&ctx, host))
                     }

@@ -173,7 +173,9 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
     let now = ctx.status().at;
     let host = escaped(window.host.as_str());
     let can_switch =
-        ctx.status().hosts.iter().any(|known| known.name == window.host && known.switchable());
+        ctx.status().hosts.iter().any(|known| {
+            known.name == window.host && bookings::is_possible(ctx, Wants::Off, known)
+        });
 
     // Skip covers a backup's window for as long as past backups took, but at least for the length
     // that is assumed without any: a short backup may be due long after its window has opened.

@@ -13,6 +13,7 @@ use spot_planner::ledger::LeaseOrigin;
 use spot_planner::plan::outlasts_lease;
 use spot_planner::reasons::obstacle::migration_method;
 use spot_planner::reasons::{Blocker, Guest, GuestPhase};
+use spot_policy::GuestRule;
 
 use super::{Accepted, CommandContext, LeaseRequest};
 use crate::{CommandReply, GuestRef};
@@ -202,7 +203,22 @@ impl CommandContext<'_> {
     /// Chooses the host on which the guest will run, as the top of this file describes.
     fn target_host(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
         let facts = self.facts();
-        let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
+        self.target_host_by(facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule), vmid, guest)
+    }
+
+    /// Refuses as a request for this guest would, because of the hosts that it is on or needs.
+    pub(super) fn ensure_may_start(&self, guest: Guest<'_>) -> Result<(), CommandReply> {
+        let target = self.target_host_by(guest.rule, guest.vmid, guest.seen)?;
+        self.ensure_can_run_on(guest.vmid, guest.seen, &target.host)?;
+        self.ensure_not_frozen(&target.host)
+    }
+
+    fn target_host_by(
+        &self,
+        rule: Option<&GuestRule>,
+        vmid: Vmid,
+        guest: &ObservedGuest,
+    ) -> Result<TargetHost, CommandReply> {
         let stays = |because| Ok(TargetHost { host: self.next_host(vmid, guest), because });
         let Some(rule) = rule else { return stays(None) };
         let undrained = rule.prefer.iter().find(|host| self.ledger.host(host).drained().is_none());

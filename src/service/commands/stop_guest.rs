@@ -29,7 +29,6 @@ impl CommandContext<'_> {
         }
 
         let mut accepted = if runs {
-            self.ensure_not_frozen(host)?;
             self.ensure_may_stop(&facts, guest, by)?;
             shut_down(&facts, guest, by).with_follow_id(stop_id(vmid))
         } else {
@@ -62,13 +61,15 @@ impl CommandContext<'_> {
 
     /// Refuses to stop a guest that something depends on, or that `spot` did not start on request.
     /// A confirmation does not override this, and the plan and the gate check the guest again.
-    fn ensure_may_stop(
+    pub(super) fn ensure_may_stop(
         &self,
         facts: &Facts<'_>,
         guest: Guest<'_>,
         by: &str,
     ) -> Result<(), CommandReply> {
         const IN_PVE: &str = "if you are sure, shut it down in PVE";
+        self.ensure_not_frozen(&guest.host)?;
+
         let vmid = guest.vmid;
         let users = list(
             facts

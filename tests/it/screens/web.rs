@@ -52,6 +52,23 @@ fn nothing_is_said_to_have_happened_before_it_has() {
 }
 
 #[test]
+fn a_card_shows_a_drain_or_a_freeze_and_no_button_that_is_refused() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "host2 is on for the evening");
+    scene.spot("drain host2 --no-wait");
+    cards(&mut scene, "/");
+
+    scene.at("Mon 19:30", "its guests have left");
+    scene.spot("freeze host3");
+    cards(&mut scene, "/");
+    section(&mut scene, "/host/host2", "actions");
+    section(&mut scene, "/host/host2", "guests");
+    scene.spot("freeze host2");
+    cards(&mut scene, "/host/host2");
+    scene.matches("web-drained-and-frozen");
+}
+
+#[test]
 fn a_host_that_was_found_on_is_not_said_to_have_run_through_its_test_wake() {
     let mut scene = Scene::start(&format!(
         "{STOCK}\nhosts: [{{ name: host3, state: on }}]\nbegins: Sat 10:00\nends: Sat 12:00
