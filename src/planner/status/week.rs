@@ -8,6 +8,7 @@ mod past;
 mod planned;
 mod skipped;
 mod uncertain;
+mod use_end;
 
 use std::time::Duration;
 
@@ -22,6 +23,7 @@ use serde::{Deserialize, Serialize};
 pub(super) use skipped::{is_paused, with_pauses};
 use spot_messages::Text;
 use spot_model::{HostName, Vmid};
+pub use use_end::HoursAfterUse;
 
 use super::{Published, VERSION};
 use crate::ledger::{OnCause, OnKind};

@@ -3,9 +3,9 @@
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_messages::{BlockCode, ReasonCode, phrase};
+use spot_messages::{BlockCode, ReasonCode, list, phrase};
 use spot_planner::ledger::{OnKind, Wants};
-use spot_planner::status::week::Outlook;
+use spot_planner::status::week::{HoursAfterUse, Outlook};
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
@@ -21,17 +21,22 @@ pub(super) fn card(
     host: &HostView,
     outlook: Option<&Outlook<'_>>,
 ) -> Markup {
+    let after_use = ctx.published.hours_after_use(host);
+    let if_idle = after_use.as_ref().and_then(|after_use| forecast_if_idle(ctx, after_use));
+    let hours = match after_use {
+        Some(after_use) => Some(after_use.hours),
+        None => outlook.filter(|_| host.may_sleep()).map(|outlook| outlook.hours(host)),
+    };
+
     let body = html! {
         @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
-        p.why { (why(ctx, host)) }
+        p.why { (if_idle.unwrap_or_else(|| why(ctx, host))) }
         @if let Some((_, remedy)) = ctx.status().guests_without_rule(host).next() {
             div.small { (ctx.remedy(&remedy.into())) }
         }
     };
     let below = html! {
-        @if host.may_sleep() && let Some(outlook) = outlook {
-            (day_bar::bar(ctx, &outlook.hours(host)))
-        }
+        @if let Some(hours) = &hours { (day_bar::bar(ctx, hours)) }
         (guests::on_card(ctx, host))
         (bookings::next(ctx, &host.name))
     };
@@ -203,6 +208,24 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
             " on at " (ctx.when(*at)) " (" (ctx.words(because)) ")."
         },
         NextSwitch::StaysOff => html! { "No wake is planned this week." },
+    })
+}
+
+/// When a host turns off whose guests were in use until a moment ago.
+pub(super) fn forecast_if_idle(ctx: &PageContext<'_>, after_use: &HoursAfterUse) -> Option<Markup> {
+    let off = after_use.power_off?;
+    let stay = match after_use.idle_guests[..] {
+        [] => return None,
+        [_] => "stays",
+        _ => "stay",
+    };
+    let turns = if ctx.status().mode == ModeCode::Act { "Turns" } else { "Would turn" };
+    let guests = list(after_use.idle_guests.iter().map(|guest| ctx.guest(*guest)));
+
+    Some(html! {
+        (turns) " off at " (ctx.when(off.earliest))
+        @if !off.is_certain() { " or later" }
+        " if " (guests) " " (stay) " idle."
     })
 }
 

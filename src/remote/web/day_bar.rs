@@ -1,4 +1,5 @@
-//! The next 24 hours of a host as a bar on its card, from the same forecast as Week.
+//! The next 24 hours of a host as a bar on its card, from the same forecast as Week. Only the use of
+//! a guest ends when the card says, and not after the hours that Week assumes.
 
 use std::ops::Range;
 use std::time::Duration;

@@ -126,15 +126,18 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         .take(OPERATIONS)
         .collect();
     let staying = ctx.status().staying_guests(host);
+    let next = ctx
+        .published
+        .hours_after_use(host)
+        .and_then(|after_use| card::forecast_if_idle(ctx, &after_use))
+        .or_else(|| card::forecast_beside(ctx, host, host.relevant_reasons().next()));
 
     html! {
         @if faults.is_empty() && let Some(fault) = ctx.fault(host) {
             p.fault { (ctx.sentence(&fault)) }
         }
         (listed(&faults))
-        @if let Some(next) = card::forecast_beside(ctx, host, host.relevant_reasons().next()) {
-            p { strong { (next) } }
-        }
+        @if let Some(next) = next { p { strong { (next) } } }
         div.why {
             @for reason in host.relevant_reasons() { p { (card::reason(ctx, host, reason)) } }
             @if let Some(down) = ctx.published.down_after_requests(host) {
