@@ -52,7 +52,7 @@ use spot_planner::detect;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::plan::reports::upkeep::suspension_warning;
 use spot_planner::reasons::{Facts, active, requests, sender};
-use spot_planner::status::{BookingView, CommandWant};
+use spot_planner::status::CommandWant;
 use spot_policy::{HostSettings, Policy};
 pub(super) use times::CommandForecast;
 
@@ -187,7 +187,7 @@ impl CommandContext<'_> {
             }
             Command::Drain { host, leave_others } => self.drain(host, requester, *leave_others)?,
             Command::BookOff { hosts, from, until, for_seconds } => {
-                self.with_one_cancellation(self.book_off(hosts, *from, *until, *for_seconds, by)?)
+                self.as_one_booking(self.book_off(hosts, *from, *until, *for_seconds, by)?)
             }
             Command::Skip { host, day } => self.skip(host, day.as_ref(), by)?,
             Command::CancelBooking { host, from, key } => {
@@ -223,26 +223,6 @@ impl CommandContext<'_> {
         self.ensure_token_may_write(command)?;
         self.ensure_confirmed_in_dry_run(command, &accepted, requester)?;
         Ok(accepted)
-    }
-
-    /// Replaces the commands that cancel the booking of each host by one for all of them.
-    fn with_one_cancellation(&self, mut accepted: Accepted) -> Accepted {
-        let bookings: Vec<BookingView> = accepted
-            .entries
-            .iter()
-            .filter_map(|entry| match entry {
-                Entry::OffBooked { host, booking } => Some(BookingView::off(host, booking)),
-                _ => None,
-            })
-            .collect();
-
-        if let [first, _, ..] = &bookings[..] {
-            let hosts: Vec<&str> = bookings.iter().map(|booking| booking.host.as_str()).collect();
-            let from = self.typed_beginning(first);
-            accepted.afterwards =
-                vec![text!(REPLIES, "booking/cancel/all", hosts = hosts.join(" "), from)];
-        }
-        accepted
     }
 
     /// Some commands switch hosts or guests even in a dry run, which the user must confirm first.

@@ -4,7 +4,7 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
-use spot_model::{HostName, Knock, Mode, Moment, Observation, Question};
+use spot_model::{HostName, Knock, Mode, Moment, Observation, Question, Vmid};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::{Facts, end_now};
@@ -215,8 +215,11 @@ impl<S: Backend> Service<S> {
         }
 
         let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
+        accepted.sentences.extend(effects_of_bookings(&facts, &forecast.plan, &accepted.entries));
         for entry in &accepted.entries {
-            accepted.sentences.extend(forecast_effects(&facts, &forecast.plan, entry)?);
+            if let Entry::GuestStopRequested { guest, .. } = entry {
+                ensure_can_shut_down(&forecast.plan, *guest)?;
+            }
         }
         accepted.drop_repeated_sentences();
         Ok((accepted, Some(forecast)))
@@ -379,32 +382,32 @@ fn states_times(command: &Command) -> bool {
     }
 }
 
-/// What only the plan knows: what a booking affects, and whether a guest can be shut down.
-fn forecast_effects(
-    facts: &Facts<'_>,
-    plan: &Plan,
-    entry: &Entry,
-) -> Result<Vec<Text>, CommandReply> {
-    match entry {
-        Entry::OffBooked { host, booking } => {
-            Ok(booking_effects(facts, plan, host, booking).into_iter().map(Text::from).collect())
-        }
-        Entry::GuestStopRequested { guest, .. } => {
-            let obstacle = plan.blocked.iter().find(|block| {
-                block.guest == Some(*guest)
-                    && matches!(block.code, BlockCode::GuestRunsOn | BlockCode::StillNeeded)
-            });
-            match obstacle {
-                None => Ok(Vec::new()),
-                // The block promises a later shutdown, but a refused command is not kept.
-                Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::refused(
-                    format!("guest {guest} is not shut down, because it is still needed"),
-                    format!("spot why {guest} shows what needs it; try again after that"),
-                )),
-                Some(block) => Err(CommandReply::blocked_by(block)),
-            }
-        }
-        _ => Ok(Vec::new()),
+/// What the bookings to be off among `entries` affect.
+fn effects_of_bookings(facts: &Facts<'_>, plan: &Plan, entries: &[Entry]) -> Vec<Text> {
+    let bookings: Vec<_> = entries
+        .iter()
+        .filter_map(|entry| match entry {
+            Entry::OffBooked { host, booking } => Some((host, booking)),
+            _ => None,
+        })
+        .collect();
+    booking_effects(facts, plan, &bookings).into_iter().map(Text::from).collect()
+}
+
+/// Only the plan knows whether a guest can be shut down.
+fn ensure_can_shut_down(plan: &Plan, guest: Vmid) -> Result<(), CommandReply> {
+    let obstacle = plan.blocked.iter().find(|block| {
+        block.guest == Some(guest)
+            && matches!(block.code, BlockCode::GuestRunsOn | BlockCode::StillNeeded)
+    });
+    match obstacle {
+        None => Ok(()),
+        // The block promises a later shutdown, but a refused command is not kept.
+        Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::refused(
+            format!("guest {guest} is not shut down, because it is still needed"),
+            format!("spot why {guest} shows what needs it; try again after that"),
+        )),
+        Some(block) => Err(CommandReply::blocked_by(block)),
     }
 }
 

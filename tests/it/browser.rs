@@ -680,19 +680,17 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         let bars = "document.querySelector('#ahead svg[aria-label^=host3]').ariaLabel";
         browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
 
-        browser.click("#ahead a[href^='/ask/book-off/host3']").await;
-        says("This books host3 to be off").await;
+        browser.open_dialog("#all-off", "When should host2 and host3 be off?").await;
+        says("This books host2 and host3 to be off").await;
         browser.enter("from", "2026-11-20T00:00").await;
         says("The start is in the past").await;
         // The end follows the start.
         browser.enter("from", "2026-11-26T00:00").await;
-        says("from Thu 00:00 until Fri 00:00").await;
+        says("from Thu 00:00 until Thu 3 Dec 00:00").await;
         browser.enter("until-day", "2026-11-25").await;
         says("The end is not after the start").await;
         browser.enter("until-day", "2026-11-28").await;
         says("skips the schedule evenings 2 times").await;
-        browser.click("#all-hosts").await;
-        says("This books host2 to be off").await;
         browser.confirm_dialog().await;
         skipped(3).await;
         browser.until("document.getElementById('bookings').innerText.includes('host2 off')").await;

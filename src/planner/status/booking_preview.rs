@@ -48,30 +48,75 @@ pub fn settled_end(
     if from < end { end } else { midnight.timestamp() }
 }
 
-/// One sentence for each effect of a booking to be off. `facts` and `plan` must already include the
-/// booking.
+/// One sentence for each effect of the bookings to be off that one command makes. `facts` and `plan`
+/// must already include them.
 pub fn booking_effects(
     facts: &Facts<'_>,
     plan: &Plan,
-    host: &HostName,
-    booking: &OffBooking,
+    bookings: &[(&HostName, &OffBooking)],
 ) -> Vec<String> {
-    let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
+    let previews: Vec<_> = bookings
+        .iter()
+        .map(|(host, booking)| Preview {
+            facts,
+            plan,
+            host,
+            from: booking.from,
+            until: booking.until,
+        })
+        .collect();
+    previews.chunk_by(|one, next| one.from == next.from).flat_map(joint_effects).collect()
+}
+
+/// The effects of bookings that begin together. What their hosts have in common is said once.
+fn joint_effects(previews: &[Preview<'_>]) -> Vec<String> {
+    let each = || previews.iter();
 
     let mut effects = Vec::new();
-    effects.extend(preview.vote());
-    effects.extend(preview.replacements());
-    effects.extend(preview.obstacle());
-    effects.extend(preview.minimum_time());
-    effects.extend(preview.unwatched_machine());
-    effects.extend(preview.leases());
-    effects.extend(preview.windows());
-    effects.extend(preview.delayed_window());
-    effects.extend(preview.stopped_guests());
-    effects.extend(preview.doors());
-    effects.extend(preview.dependent_guests());
-    effects.extend(preview.backups());
+    effects.extend(each().filter_map(Preview::vote));
+    effects.extend(each().flat_map(Preview::replacements));
+    effects.extend(each().filter_map(Preview::obstacle));
+    effects.extend(each().filter_map(Preview::minimum_time));
+    effects.extend(each().filter_map(Preview::unwatched_machine));
+    effects.extend(each().flat_map(Preview::leases));
+    effects.extend(each().flat_map(Preview::windows));
+    effects.extend(each().filter_map(Preview::delayed_window));
+    effects.extend(stopped_guests(previews));
+    effects.extend(each().flat_map(Preview::doors));
+    effects.extend(each().filter_map(Preview::dependent_guests));
+    effects.extend(missed_backups(previews));
     effects
+}
+
+fn stopped_guests(previews: &[Preview<'_>]) -> Option<String> {
+    let (hosts, guests): (Vec<_>, Vec<_>) = previews
+        .iter()
+        .map(|preview| (preview.host, preview.stopped_guests()))
+        .filter(|(_, guests)| !guests.is_empty())
+        .unzip();
+    let are = match hosts[..] {
+        [] => return None,
+        [_] => "is",
+        _ => "are",
+    };
+
+    let guests = list(guests.iter().flatten().map(|vmid| format!("guest {vmid}")));
+    Some(format!("{guests} will not run while {} {are} off", list(hosts)))
+}
+
+/// Hosts that miss the same runs share a sentence.
+fn missed_backups(previews: &[Preview<'_>]) -> Vec<String> {
+    let mut hosts_by_runs = BTreeMap::<String, Vec<&HostName>>::new();
+    for preview in previews {
+        for runs in preview.missed_runs() {
+            hosts_by_runs.entry(runs).or_default().push(preview.host);
+        }
+    }
+
+    hosts_by_runs
+        .into_iter()
+        .map(|(runs, hosts)| format!("{} will miss {runs}", list(hosts)))
+        .collect()
 }
 
 /// A booking to have `host` off `from` one time `until` another, and what is needed to foresee its
@@ -181,14 +226,13 @@ impl Preview<'_> {
         times
     }
 
-    fn stopped_guests(&self) -> Option<String> {
-        let Preview { facts, host, .. } = *self;
-        let stopped = facts.guests_on(host).filter(|guest| {
-            (!guest.phase.is_stopped() || guest.record.should_run())
-                && self.is_down_with_host(guest.vmid)
-        });
-        let guests = list(stopped.map(|guest| format!("guest {}", guest.vmid)));
-        (!guests.is_empty()).then(|| format!("{guests} will not run while {host} is off"))
+    fn stopped_guests(&self) -> Vec<Vmid> {
+        self.facts
+            .guests_on(self.host)
+            .filter(|guest| !guest.phase.is_stopped() || guest.record.should_run())
+            .map(|guest| guest.vmid)
+            .filter(|vmid| self.is_down_with_host(*vmid))
+            .collect()
     }
 
     fn obstacle(&self) -> Option<String> {
@@ -298,8 +342,9 @@ impl Preview<'_> {
         ))
     }
 
-    fn backups(&self) -> Vec<String> {
-        let Preview { facts, host, .. } = *self;
+    /// What the host misses of each backup job, as in `13 runs of the backup job nightly`.
+    fn missed_runs(&self) -> Vec<String> {
+        let facts = self.facts;
         let times_on = [self.times_with_vote(), self.times_with_lease()].concat();
 
         facts
@@ -315,10 +360,8 @@ impl Preview<'_> {
                 missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
                 match missed[..] {
                     [] => None,
-                    [at] => Some(format!("{host} will miss the backup job {id} at {at:.0}")),
-                    ref runs => {
-                        Some(format!("{host} will miss {} runs of the backup job {id}", runs.len()))
-                    }
+                    [at] => Some(format!("the backup job {id} at {at:.0}")),
+                    ref runs => Some(format!("{} runs of the backup job {id}", runs.len())),
                 }
             })
             .collect()

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
+use jiff::{Timestamp, ToSpan, Zoned};
 use maud::{Markup, html};
 use spot_model::HostName;
 use spot_planner::ledger::Wants;
@@ -45,7 +45,7 @@ pub(super) fn is_possible(ctx: &PageContext<'_>, wants: Wants, host: &HostView) 
 /// The buttons of a host. Their forms propose tomorrow: its morning to be on, all of it to be off.
 pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let proposals = || {
-        let tomorrow = ctx.local.at(ctx.status().at).tomorrow().ok()?.start_of_day().ok()?;
+        let tomorrow = start_of_tomorrow(ctx)?;
         let morning = tomorrow.with().hour(9).build().ok()?.timestamp();
         Some([
             ("Turn on later", Wants::On, (morning, morning + PROPOSED_LENGTH)),
@@ -70,6 +70,30 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             }
         }
     }
+}
+
+/// The button for a holiday, if more than one host can be turned off. Its form proposes a week from
+/// tomorrow.
+pub(super) fn all_off_button(ctx: &PageContext<'_>) -> Markup {
+    let proposal = || {
+        let hosts = ctx.status().sleepers().hosts;
+        let [first, _, ..] = &hosts[..] else { return None };
+        let from = start_of_tomorrow(ctx)?;
+        let until = from.checked_add(1.week()).ok()?;
+        Some(address(ctx, Wants::Off, first, (from.timestamp(), until.timestamp())) + "&all=true")
+    };
+
+    html! {
+        @if ctx.offers_actions() && let Some(address) = proposal() {
+            a.button id="all-off" href=(address) title="For example, for a holiday." {
+                "Turn all hosts off later"
+            }
+        }
+    }
+}
+
+fn start_of_tomorrow(ctx: &PageContext<'_>) -> Option<Zoned> {
+    ctx.local.at(ctx.status().at).tomorrow().ok()?.start_of_day().ok()
 }
 
 /// The present or next booking of a host, for its card.

@@ -34,7 +34,10 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
 
     let body = html! {
         section.card id="ahead" data-live aria-labelledby="ahead-title" {
-            h1 id="ahead-title" { "The coming week" }
+            div.title-row {
+                h1 id="ahead-title" { "The coming week" }
+                (bookings::all_off_button(&ctx))
+            }
             div.chart {
                 (coming_chart.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {

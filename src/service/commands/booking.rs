@@ -27,6 +27,14 @@ struct Booking {
     ending: Vec<Entry>,
 }
 
+/// The sentence that says what `booking` does to `hosts`.
+fn announcement(booking: &BookingView, hosts: impl Display) -> String {
+    let BookingView { from, until, .. } = booking;
+    let state = booking.state();
+    let length = exactly(until.duration_since(*from).unsigned_abs());
+    format!("this books {hosts} to be {state} from {from:.0} until {until:.0} ({length})")
+}
+
 impl CommandContext<'_> {
     /// Books a lease that begins later. An earlier booking of the same user for the same time is
     /// replaced.
@@ -119,10 +127,40 @@ impl CommandContext<'_> {
         })
     }
 
+    /// Words the bookings of several hosts as one: those with the same end share a sentence, and one
+    /// command cancels them all.
+    pub(super) fn as_one_booking(&self, mut accepted: Accepted) -> Accepted {
+        let bookings: Vec<BookingView> = accepted
+            .entries
+            .iter()
+            .filter_map(|entry| match entry {
+                Entry::OffBooked { host, booking } => Some(BookingView::off(host, booking)),
+                _ => None,
+            })
+            .collect();
+        let [first, _, ..] = &bookings[..] else { return accepted };
+
+        for booking in &bookings {
+            let alike = bookings.iter().filter(|other| other.until == booking.until);
+            let together = announcement(booking, list(alike.map(|other| &other.host)));
+            let alone = announcement(booking, &booking.host);
+            if let Some(sentence) = accepted.sentences.iter_mut().find(|said| **said == alone) {
+                *sentence = together.into();
+            }
+        }
+        accepted.drop_repeated_sentences();
+
+        let hosts: Vec<&str> = bookings.iter().map(|booking| booking.host.as_str()).collect();
+        let from = self.typed_beginning(first);
+        accepted.afterwards =
+            vec![text!(REPLIES, "booking/cancel/all", hosts = hosts.join(" "), from)];
+        accepted
+    }
+
     /// The reply to a new booking, and the end of the one that it replaces. `switched` is the host
     /// that will hold the booking when it begins.
     fn book(&self, new: &BookingView, switched: &HostName) -> Result<Accepted, CommandReply> {
-        let BookingView { host, from, until, .. } = new;
+        let BookingView { host, from, .. } = new;
         let mut same_kind = self.bookings(host, REPLACED);
         same_kind.retain(|booking| booking.view.wants == new.wants);
         let (replaced, others): (Vec<_>, Vec<_>) = same_kind
@@ -130,11 +168,7 @@ impl CommandContext<'_> {
             .partition(|booking| booking.view.from == *from && booking.view.key() == new.key());
         ensure_room_for_bookings(host, others.len(), 1)?;
 
-        let state = new.state();
-        let length = exactly(until.duration_since(*from).unsigned_abs());
-        let mut sentence = format!(
-            "this books {switched} to be {state} from {from:.0} until {until:.0} ({length})"
-        );
+        let mut sentence = announcement(new, switched);
         if new.wants == Wants::On && self.ledger.host(switched).drained().is_some() {
             sentence += ", but does not wake it while it is drained";
         }

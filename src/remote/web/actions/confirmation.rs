@@ -3,10 +3,8 @@
 use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::list;
-use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    BlockView, CommandPreview, DoorView, GuestPreview, HostView, ModeCode, MoveView,
-    ServiceTrouble, escaped,
+    BlockView, CommandPreview, DoorView, GuestPreview, ModeCode, MoveView, ServiceTrouble, escaped,
 };
 use spot_service::CommandReply;
 
@@ -72,11 +70,11 @@ pub(super) fn page(
     let is_up = matches!(action, Action::Host(HostAction::Up, _) | Action::Start(_));
     let is_down = matches!(action, Action::Host(HostAction::Down, _));
     let is_booking = matches!(action, Action::Book(..));
-    let host = action.host();
+    let host = action.host().filter(|_| !given.all);
     let door = if is_up && host.is_some() { given.door(ctx) } else { None };
     let title = match door {
         Some(door) => format!("Start {}", door_page::name_of(ctx, door)),
-        None => escaped(&action.title(ctx)),
+        None => escaped(&action.title(ctx, given)),
     };
 
     let is_possible = matches!(preview, Ok(CommandReply::Preview { .. }));
@@ -92,7 +90,6 @@ pub(super) fn page(
         h1 { (title) "?" }
         form.card.ask method="post" {
             @if is_booking { (time_fields::booking(ctx, given)) }
-            @if let Action::Book(Wants::Off, host) = action { (all_hosts_field(ctx, host, given)) }
             (effects_section(ctx, action, given, preview, door))
             div.fields {
                 @if let Some(ends) = &later_ends { (ends.links(ctx, given)) }
@@ -108,6 +105,7 @@ pub(super) fn page(
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="hours" value=(given.hours);
+                @if given.all { input type="hidden" name="all" value="true"; }
                 @if let Some(at) = given.begins { input type="hidden" name="begins" value=(at.to_string()); }
                 @if let Some(key) = &given.key { input type="hidden" name="key" value=(key); }
                 @if is_possible && is_up {
@@ -159,9 +157,7 @@ fn effects_section(
                 }
             }
             (what_happens(ctx, action, preview))
-            @if given.all {
-                @for sentence in ctx.status().sleepers().left_out { p.note { (ctx.sentence(&sentence)) } }
-            }
+            @if given.all { (hosts_left_out(ctx)) }
             @if is_possible && !is_booking && ctx.status().mode == ModeCode::DryRun {
                 p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
             }
@@ -174,15 +170,17 @@ fn effects_section(
     }
 }
 
-/// The choice to book all hosts off, like `spot down --all`.
-fn all_hosts_field(ctx: &PageContext<'_>, host: &HostView, given: &ActionForm) -> Markup {
-    let hosts = ctx.status().sleepers().hosts;
+/// The hosts that a booking for all of them does not turn off.
+fn hosts_left_out(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
+    let always_on: Vec<_> =
+        status.hosts.iter().filter(|host| host.always_on()).map(|host| &host.name).collect();
+
     html! {
-        @if given.all || (hosts.len() > 1 && hosts.contains(&host.name)) {
-            label.check {
-                input id="all-hosts" name="all" type="checkbox" value="true" checked[given.all];
-                "All hosts that may sleep (" (escaped(&list(&hosts))) ")"
-            }
+        @for sentence in status.sleepers().left_out { p.note { (ctx.sentence(&sentence)) } }
+        @if !always_on.is_empty() {
+            @let are = if always_on.len() == 1 { "is" } else { "are" };
+            p.small { (escaped(&list(always_on))) " " (are) " always on." }
         }
     }
 }

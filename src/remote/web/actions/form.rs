@@ -139,8 +139,12 @@ impl Action {
     }
 
     /// The heading of the confirmation page.
-    pub fn title(&self, ctx: &PageContext<'_>) -> String {
+    pub fn title(&self, ctx: &PageContext<'_>, given: &ActionForm) -> String {
         match self {
+            Action::Book(Wants::Off, _) if given.all => match given.all_hosts(ctx).as_str() {
+                "" => "When should all hosts be off".to_owned(),
+                hosts => format!("When should {hosts} be off"),
+            },
             Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
             Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
             Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),

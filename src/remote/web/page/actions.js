@@ -42,12 +42,12 @@
 
   // The preview follows what is entered, so that one press confirms what is shown.
   const letPreviewFollow = (form, address) => {
-    const fields = [...form.querySelectorAll("#from, #until, #until-day, #all-hosts")];
+    const fields = [...form.querySelectorAll("#from, #until, #until-day")];
     let lastEdit = 0;
     const preview = async (edit) => {
       if (edit !== lastEdit) return;
       const edited = new URL(address);
-      for (const field of fields) edited.searchParams.set(field.name, field.type === "checkbox" ? field.checked : field.value);
+      for (const field of fields) edited.searchParams.set(field.name, field.value);
       try {
         const fresh = (await parsed(await fetch(edited))).getElementById("effects");
         await noPress();
