@@ -154,6 +154,7 @@ struct WebState {
     doors: OnceLock<Doors>,
     api: OnceLock<Api>,
     policy_editing: OnceLock<PolicyEditing>,
+    demo_start: OnceLock<Timestamp>,
     health: monitors::HealthTracker,
     /// Set by a reload to the page that answers instead; to `None` if spot.yaml no longer has one.
     successor: OnceLock<Option<Web>>,
@@ -231,6 +232,7 @@ impl Web {
             doors: OnceLock::new(),
             api: OnceLock::new(),
             policy_editing: OnceLock::new(),
+            demo_start: OnceLock::new(),
             health: monitors::HealthTracker::default(),
             successor: OnceLock::new(),
         };
@@ -253,6 +255,12 @@ impl Web {
     /// Opens `/api/v1` to its tokens.
     pub fn with_api(self, api: Api) -> Web {
         let _ = self.state.api.set(api);
+        self
+    }
+
+    /// Tells the pages when a demo has started. Its charts reach further back than its history.
+    pub fn with_demo_start(self, start: Timestamp) -> Web {
+        let _ = self.state.demo_start.set(start);
         self
     }
 

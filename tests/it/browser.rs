@@ -1039,6 +1039,13 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
             .expect("it runs");
         assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
 
+        for path in ["history", "host/host2"] {
+            browser.goto(&format!("{url}{path}")).await;
+            browser
+                .until("/history begins at .*, when the demo/.test(document.body.innerText)")
+                .await;
+        }
+
         // A plain `spot edit` would change a real installation.
         for path in ["week", "host/host2"] {
             browser.goto(&format!("{url}{path}")).await;

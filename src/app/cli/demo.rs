@@ -111,13 +111,14 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     if let Some(((listen, folder), past_week)) = args.page.zip(folder.as_ref()).zip(past_week) {
         let policies = policies::directory(args.policies.as_deref(), &built_in_files, folder)?;
         policies::follow(&policies, folder, policy_sender).await?;
+        let local_start = start.to_zoned(script.zone.clone());
         let page = page::open(
             listen,
             folder,
             &policies,
             &service,
             mailbox.clone(),
-            &script.zone,
+            &local_start,
             past_week,
         );
         tokio::task::spawn_local(page.await?);

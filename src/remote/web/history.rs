@@ -102,6 +102,7 @@ pub(super) async fn page(
 
     let body = html! {
         h1 { "History" }
+        div.notes id="demo-start" data-live { (demo_start(&ctx)) }
         form.search method="get" action="/history" role="search" {
             label.unseen for="words" { "Search for" }
             input id="words" name="words" type="search" value=(wanted.words) maxlength="200"
@@ -131,6 +132,18 @@ pub(super) async fn page(
         }
     };
     ctx.draw("History", "/history", &body)
+}
+
+/// Where the history of a demo begins.
+pub(super) fn demo_start(ctx: &PageContext<'_>) -> Markup {
+    html! {
+        @if let Some(start) = ctx.web.state.demo_start.get() {
+            p.small {
+                "This history begins at " (ctx.when(*start)) ", when the demo started. "
+                "Earlier days appear only in the charts."
+            }
+        }
+    }
 }
 
 /// Searches the journal.

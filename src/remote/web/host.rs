@@ -79,6 +79,7 @@ pub(super) async fn page(
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
             (history::list(&ctx, &found, history::Detail::EventsOnly))
+            (history::demo_start(&ctx))
             p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "Full history of " (name) } }
         }
     };

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use jiff::tz::TimeZone;
+use jiff::Zoned;
 use spot_backend::Backend;
 use spot_planner::status::{EntryView, Price, ServiceTrouble};
 use spot_pve::Secret;
@@ -113,7 +113,7 @@ pub async fn open<S: Backend>(
     policies: &Path,
     service: &Service<S>,
     mailbox: mpsc::Sender<Submission>,
-    zone: &TimeZone,
+    start: &Zoned,
     past_week: watch::Receiver<PastWeek>,
 ) -> anyhow::Result<impl Future<Output = ()> + use<S>> {
     let listener = web::bind(listen)
@@ -143,7 +143,7 @@ pub async fn open<S: Backend>(
         names: Vec::new(),
         private: false,
         proxies: Vec::new(),
-        zone: zone.clone(),
+        zone: start.time_zone().clone(),
     };
 
     let place = web::url_of(listener.local_addr()?);
@@ -164,7 +164,11 @@ pub async fn open<S: Backend>(
     ));
 
     let editing = web::PolicyEditing::Demo { command };
-    Ok(Web::new(feed, settings).with_api(api).with_policy_editing(editing).serve(listener))
+    let web = Web::new(feed, settings)
+        .with_api(api)
+        .with_policy_editing(editing)
+        .with_demo_start(start.timestamp());
+    Ok(web.serve(listener))
 }
 
 /// `spot edit DIR`. The path is absolute, because the command is typed in another terminal.
