@@ -150,8 +150,8 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
 fn reason_sentence(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
     html! {
         // The sentence of a window is only the name of its schedule.
-        @if reason.code == ReasonCode::Window {
-            "Needed for the " (ctx.words(&reason.sentence)) "."
+        @if reason.code == ReasonCode::Window && let Some(name) = reason.sentence.strip_prefix("schedule ") {
+            "Schedule “" (escaped(name)) "”."
         } @else if reason.code == ReasonCode::FoundOn {
             (ctx.sentence(&phrase!(REASONS, "found_on/brief")))
         } @else if let Some(effect) = host.effect_of(reason) {

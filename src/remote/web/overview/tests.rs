@@ -187,7 +187,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
             "It is always on (tier low).",
-            "Needed for the schedule office-hours. Until 18:00",
+            "Schedule “office-hours”. Until 18:00",
             "Starting for 60 s; usually ready after 90 s.",
             "✓ 2 wake-up packets sent ○ API responds ○ Ready",
             "3 of 7 guests moved or stopped",
@@ -269,7 +269,7 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
     let is_red: Vec<_> = cards.iter().map(|card| card.contains(" data-fault")).collect();
     assert_eq!(is_red, [false, false, true], "{page}");
-    says(&read(cards[2]), &["since 09:00 host3 did not wake. Needed for the schedule evenings"]);
+    says(&read(cards[2]), &["since 09:00 host3 did not wake. Schedule “evenings”"]);
 }
 
 #[test]
@@ -400,7 +400,7 @@ fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     published.status.hosts = vec![host("host3", "awake", &reasons)];
 
     let text = read(&page_of_host3(published, ClusterHistory::default()));
-    says(&text, &["schedule day. Until 13:00", "It was requested. Until 18:00"]);
+    says(&text, &["Schedule “day”. Until 13:00", "It was requested. Until 18:00"]);
 }
 
 #[test]
