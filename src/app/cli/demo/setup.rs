@@ -13,11 +13,13 @@ use anyhow::Context;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use spot_backend::Clock;
+use spot_io::policy_source::PolicyOrigin;
 use spot_model::HostName;
 use spot_sim::file::CardSetting;
 use spot_sim::{Event, Phase, ScaledClock, Scripted, SharedWorld, World, serve};
 
 use super::page::JournalFolder;
+use crate::config::Config;
 use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
 use crate::terminal::questions::{Interrupted, Prompter};
@@ -147,10 +149,16 @@ fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> 
     const CHANGE_VOTES: usize = 2;
 
     let spot = format!("spot --config {}", host.config.display());
-    let question = format!(
-        "\nThe simulated cluster and the web UI run until the demo ends. Policies in git are \
-         fetched every two real minutes, or at once with `{spot} reload`."
-    );
+    let mut question = "\nThe simulated cluster and the web UI run until the demo ends.".to_owned();
+    let is_policy_in_git = Config::read_without_secrets(&host.config)
+        .is_ok_and(|config| matches!(config.policies, PolicyOrigin::Branch(_)));
+    if is_policy_in_git {
+        question += &format!(
+            " The policy is fetched from git every two minutes of your clock, or at once with \
+             `{spot} reload`."
+        );
+    }
+
     let mut choices = vec!["End the demo".to_owned(), "Run the setup again".to_owned()];
     if !host.has_raised_votes() {
         choices.push(format!("I have changed the votes ({RAISED_VOTES} for {})", host.node));
