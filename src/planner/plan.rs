@@ -23,7 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 pub use constraints::inhibit::ceph::{CephVerdict, ceph_verdict};
-pub use constraints::needs::fault_of_needs;
+pub use constraints::needs::{fault_of_needs, names_a_host};
 use constraints::{copies, harm, rights, target};
 use context::PlanDraft;
 pub use context::{PlanContext, PlannedMove, StageOutput};

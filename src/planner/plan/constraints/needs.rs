@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, list, phrase, text};
-use spot_model::{HostName, Question, TaskKind};
-use spot_policy::Condition;
+use spot_model::{HostName, Observation, Question, TaskKind};
+use spot_policy::{Condition, NeededGuest, Policy};
 
 use super::needed::{is_being_stopped, serves_disks};
 use super::rules::{guest_waits_block, recent_failure};
@@ -83,12 +83,21 @@ pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     }
 
     let UnknownNeed { needed, candidates } = facts.dependencies.unknown_needs().get(&guest)?;
-    let fault = if candidates.is_empty() {
-        blocked!("needs_unknown", guest, needed)
-    } else {
+    let fault = if !candidates.is_empty() {
         blocked!("needs_unknown/ambiguous", guest, needed, guests = list(candidates))
+    } else if names_a_host(facts.policy, facts.seen, needed) {
+        blocked!("needs_unknown/host", guest, needed)
+    } else {
+        blocked!("needs_unknown", guest, needed)
     };
     Some(fault.host(host))
+}
+
+/// Whether an entry of `needs` is the name of a host or a machine.
+pub fn names_a_host(policy: &Policy, seen: &Observation, needed: &NeededGuest) -> bool {
+    let NeededGuest::Name(name) = needed else { return false };
+    let mut hosts = policy.hosts().keys().chain(seen.hosts.keys()).chain(seen.machines.keys());
+    hosts.any(|host| host.as_str() == name)
 }
 
 /// Whether a guest is known to run, and not only for its backup.
