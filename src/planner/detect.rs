@@ -54,7 +54,7 @@ pub use self::quorum_sources::needs_live_quorum;
 pub(crate) use self::quorum_sources::qdevice_witness;
 pub use self::standalone::{LOST_AFTER, complete_standalone};
 pub use self::votes::ledger_of_votes;
-pub(crate) use self::votes::ledger_with_votes;
+pub(crate) use self::votes::{ledger_with_votes, ledger_without_report};
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;

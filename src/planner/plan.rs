@@ -495,6 +495,19 @@ pub fn voters_without_journal(
     VoteOutlook::new(&draft.context()).without_obstacles()
 }
 
+/// The same for a caller that has read no report, but knows the votes of the QDevice.
+pub fn voters_without_report(
+    policy: &Policy,
+    seen: &Observation,
+    qdevice_votes: u32,
+) -> VoteOutlook {
+    let Some(ledger) = crate::detect::ledger_without_report(seen, qdevice_votes) else {
+        return VoteOutlook::default();
+    };
+    let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
+    VoteOutlook::new(&draft.context()).without_obstacles()
+}
+
 /// Foresees which hosts would be on for their votes under a proposed policy, whichever hosts happen
 /// to be on now.
 pub fn voters_of_proposal(

@@ -108,6 +108,25 @@ pub fn ledger_of_votes(seen: &Observation, evidence: Option<&Evidence>) -> Optio
     Some(ledger_with_votes((file.config_version, file.hosts.clone()), evidence, seen.members()))
 }
 
+/// The same without a report. It assumes the usual majority, and that a QDevice casts its votes.
+pub(crate) fn ledger_without_report(seen: &Observation, qdevice_votes: u32) -> Option<Ledger> {
+    let Some(Answer::ConfiguredVotes(file)) = seen.last_answer(&Question::ConfiguredVotes) else {
+        return None;
+    };
+
+    let version = file.config_version;
+    let mut ledger = Ledger {
+        votes: Some((version, file.hosts.clone())),
+        device: Some(QDevice { version, votes: qdevice_votes, is_voting: qdevice_votes > 0 }),
+        plain_majority: Some(true),
+        ..Ledger::default()
+    };
+    for host in seen.members() {
+        ledger.hosts.entry(host).or_default().member = true;
+    }
+    Some(ledger)
+}
+
 /// A ledger that knows only these members, and the votes of this version of corosync.conf.
 pub(crate) fn ledger_with_votes(
     (version, votes): (u64, BTreeMap<HostName, u32>),

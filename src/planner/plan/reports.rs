@@ -11,6 +11,7 @@ pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
 pub(super) mod returning_guests;
+pub mod rule_effects;
 pub(super) mod stuck_voters;
 pub mod token;
 pub mod upkeep;

@@ -41,6 +41,8 @@ pub struct ImmobileGuest {
     pub consequence: String,
     /// Whether it will not run while its host sleeps, even if other guests delay that.
     pub stops: bool,
+    /// Whether its host cannot sleep while it runs, or while it is needed.
+    pub keeps_host_on: bool,
     /// The shortest fix, if it keeps its host on only because it has no rule.
     pub remedy: Option<String>,
 }
@@ -120,6 +122,8 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
     let fate =
         if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
     let stops = fate.stops();
+    let keeps_host_on =
+        matches!(fate, Fate::KeepsHostOn | Fate::KeptRunningByHa) || (stops && need.is_some());
     let remedy =
         if host_sleeps && need.is_none() { missing_rule_remedy(ctx.policy, guest) } else { None };
     let consequence = match need {
@@ -134,6 +138,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
         why,
         consequence,
         stops,
+        keeps_host_on,
         remedy,
     })
 }
