@@ -5,6 +5,8 @@
 //! the files are read here, so that a change can be checked before it is committed; this needs
 //! neither cluster nor service.
 
+pub(super) mod by_policy;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
@@ -79,7 +81,14 @@ fn from_files(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
 
     let zone = policy.zone().cloned();
     let from = begins(args, zone.as_ref()).unwrap_or_else(crate::now);
-    let agenda = Agenda::of(&policy, &[], None, from, u32::from(args.days));
+    let days = u32::from(args.days);
+    // In the JSON output, `hours` are those that a service has planned.
+    let is_chart = !args.output.json && days <= DRAWN_DAYS;
+    let agenda = if is_chart {
+        by_policy::agenda(&policy, from, days)
+    } else {
+        Agenda::of(&policy, &[], None, from, days)
+    };
     (agenda, zone)
 }
 
@@ -199,7 +208,7 @@ fn footer(console: &Console, agenda: &Agenda) -> String {
 }
 
 /// Explains those signs of the `chart` that do not stand for a window.
-fn legend(console: &Console, chart: &str) -> String {
+pub(super) fn legend(console: &Console, chart: &str) -> String {
     let mut out = String::new();
     if chart.contains(OTHER_REASON) {
         out += &format!("\n{OTHER_REASON} on for a reason other than a schedule\n");
@@ -371,8 +380,8 @@ fn hour_cells(
     (0..HOURS).filter_map(cell).collect()
 }
 
-/// Whether the host is on in `hour`, and why. Only a service knows what is `planned`, and only for
-/// the future; the other hours are drawn from the windows alone.
+/// Whether the host is on in `hour`, and why. What is `planned` is known only from the start of
+/// the agenda; the other hours are drawn from the windows alone.
 fn hour_cell(
     hour: Range<Timestamp>,
     agenda: &Agenda,

@@ -177,15 +177,24 @@ impl<'p> Outlook<'p> {
 
     /// The hours of a host with its present pauses, leases and guests.
     pub fn hours(&self, host: &HostView) -> HostHours {
-        let Some(subject) = self.subject(&host.name) else {
-            return HostHours { host: host.name.clone(), periods: Vec::new() };
+        self.hours_of(&host.name, Some(host))
+    }
+
+    /// The certain and the possible hours of a host whose present state is not known.
+    pub fn hours_without_status(&self, host: &HostName) -> HostHours {
+        self.hours_of(host, None)
+    }
+
+    fn hours_of(&self, host: &HostName, view: Option<&HostView>) -> HostHours {
+        let Some(subject) = self.subject(host) else {
+            return HostHours { host: host.clone(), periods: Vec::new() };
         };
 
         let courses: Vec<_> =
-            self.variants.iter().map(|variant| self.periods_in(variant, host, &subject)).collect();
+            self.variants.iter().map(|variant| self.periods_in(variant, view, &subject)).collect();
         let mut periods = claims::merged(&courses);
         uncertain::add_min_on_after_votes(&mut periods, subject.outlook, self.end());
-        HostHours { host: host.name.clone(), periods }
+        HostHours { host: host.clone(), periods }
     }
 
     fn subject<'a>(&'a self, host: &'a HostName) -> Option<Subject<'a>> {
@@ -200,7 +209,7 @@ impl<'p> Outlook<'p> {
     fn periods_in(
         &self,
         variant: &Variant,
-        view: &HostView,
+        view: Option<&HostView>,
         subject: &Subject<'_>,
     ) -> Vec<WeekPeriod> {
         let &Subject { host, outlook, .. } = subject;
@@ -211,7 +220,8 @@ impl<'p> Outlook<'p> {
 
         let mut claims = self.claims_of_users(variant, outlook, assumption);
         // A host that is in no policy stays as it is.
-        if view.tier.is_none()
+        if let Some(view) = view
+            && view.tier.is_none()
             && let Some(reason) = &view.main_reason
         {
             let times = self.times.clone();
