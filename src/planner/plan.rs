@@ -34,6 +34,7 @@ pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
+pub use outlook::own_hours::without;
 pub(crate) use outlook::{Course, Ending};
 pub use outlook::{USE_KNOWN_WITHIN, VoteOutlook};
 use placement::capacity::Reservations;

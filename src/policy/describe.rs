@@ -4,6 +4,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use spot_messages::list;
 use spot_model::{HostName, Mac};
 
 use super::calendar::{Except, Window};
@@ -77,7 +78,13 @@ impl Describe for String {
 }
 
 impl_describe!(value => value.to_string(); bool, u32, f64, HostName, Ipv4Addr);
-impl_describe!(_value => String::new(); TimeZone, Vec<Except>, Vec<Mac>, Vec<Window>);
+impl_describe!(_value => String::new(); TimeZone, Vec<Except>, Vec<Mac>);
+
+impl Describe for Vec<Window> {
+    fn describe(&self) -> String {
+        if self.is_empty() { Self::NONE.into() } else { list(self.iter().map(Window::in_words)) }
+    }
+}
 
 /// A bandwidth in bytes per second.
 impl Describe for u64 {

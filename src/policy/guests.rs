@@ -13,7 +13,7 @@ use super::calendar::{Opening, Window};
 use super::condition::CONDITION;
 use super::frame::ParseContext;
 use super::in_use::{IN_USE, InUse, UseSettings};
-use super::keys::{Notation, Section, section};
+use super::keys::{Notation, Section, WrittenKeys, section};
 use super::needs::{NEEDED_GUESTS, NeededGuest, SERVED_STORAGES};
 use super::notations::{FLAG, HOSTS, LENGTH, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
@@ -73,6 +73,7 @@ section! {
         /// on whatever host is on. No host is woken for these windows.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
         + edges: crate::window_cache::WindowCache;
+        + written: WrittenKeys;
     }
 }
 
@@ -199,6 +200,8 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Op
     let fields = reader.fields(at, GuestRule::KEYS)?;
     ctx.placed = Default::default();
     let mut rule = GuestRule::take(reader, &fields, ctx);
+    rule.written =
+        WrittenKeys(GuestRule::KEYS.iter().copied().filter(|key| fields.has(key)).collect());
     report_contradictions(reader, &fields, &rule);
 
     if !fields.has("otherwise") {

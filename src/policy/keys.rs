@@ -28,6 +28,20 @@ pub(super) trait Section: Default {
     fn take(reader: &mut Reader<'_>, fields: &Fields<'_>, ctx: &mut ParseContext) -> Self;
 
     fn changes(&self, after: &Self) -> Vec<KeyChange>;
+
+    /// Each key with its value, in the words of [`Describe`](crate::describe::Describe).
+    fn values(&self) -> Vec<(&'static str, String)>;
+}
+
+/// The keys that a mapping has in its file, also those that only repeat their default.
+#[derive(Clone, Debug, Default)]
+pub struct WrittenKeys(pub Vec<&'static str>);
+
+/// Writing out a default changes nothing.
+impl PartialEq for WrittenKeys {
+    fn eq(&self, _: &WrittenKeys) -> bool {
+        true
+    }
 }
 
 /// A key with another value than before, in the words of [`Describe`](crate::describe::Describe).
@@ -163,6 +177,10 @@ macro_rules! section {
                     changes.push($crate::keys::KeyChange { key: $key, from, to });
                 })+
                 changes
+            }
+
+            fn values(&self) -> Vec<(&'static str, String)> {
+                vec![$(($key, $crate::describe::Describe::describe(&self.$field))),+]
             }
         }
     };

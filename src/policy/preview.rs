@@ -6,6 +6,8 @@
 //! briefly. Everything else is compared by value.
 
 mod guests;
+mod losses;
+mod schedules;
 mod windows;
 
 use std::collections::BTreeMap;
@@ -13,27 +15,74 @@ use std::collections::BTreeMap;
 use guests::guests;
 pub use guests::guests_matching;
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
+pub use losses::WindowLoss;
 pub use spot_messages::NOTHING;
 use spot_messages::{POLICIES, fill};
 use spot_model::HostName;
-pub use windows::no_open_window;
 use windows::{dated, later, windows};
 
 use super::keys::{KeyChange, Section};
-use super::{HostSettings, Policy, Rule};
+use super::{HostSettings, Policy};
 
 /// Longer lists are cut off, because they would not be read.
 const SENTENCES_AT_MOST: usize = 20;
 
-/// What changes when `after` replaces `before` at `now`; never empty.
+/// What changes when one policy replaces another.
+pub struct Changes {
+    /// The hosts that lose the window which is open now. They are not among the `sentences`, because
+    /// what that means depends on the state of each host.
+    pub losses: BTreeMap<HostName, WindowLoss>,
+    pub sentences: Vec<String>,
+}
+
+impl Changes {
+    pub fn between(before: &Policy, after: &Policy, now: Timestamp) -> Changes {
+        Changes {
+            losses: losses::find(before, after, now),
+            sentences: sentences(before, after, now),
+        }
+    }
+
+    /// All changes, the losses first, in the words of `describe_loss`; never empty.
+    pub fn listed(
+        self,
+        describe_loss: impl Fn(&HostName, &WindowLoss) -> Option<String>,
+    ) -> Vec<String> {
+        let losses = self.losses.iter().filter_map(|(host, loss)| describe_loss(host, loss));
+        let changes: Vec<String> = losses.chain(self.sentences).collect();
+        if changes.is_empty() { vec![NOTHING.into()] } else { changes }
+    }
+}
+
+/// A short list of what changes when `after` replaces `before` at `now`; never empty.
 pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
+    let mut changes = Changes::between(before, after, now).listed(|host, loss| match loss {
+        WindowLoss::Certain { .. } => Some(format!(
+            "{host} has no open window now; without another reason it goes off in half an hour"
+        )),
+        WindowLoss::Possible => None,
+    });
+
+    if changes.len() > SENTENCES_AT_MOST {
+        let more = changes.len() - SENTENCES_AT_MOST;
+        changes.truncate(SENTENCES_AT_MOST);
+        changes.push(format!("and {more} more"));
+    }
+    changes
+}
+
+fn sentences(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
+    let local = now.to_zoned(after.zone().cloned().unwrap_or(TimeZone::UTC));
+
     let mut changes = Vec::new();
+    changes.extend(schedules::time_zone(before, after));
     hosts(before, after, &mut changes);
     windows(before, after, now, &mut changes);
-    rules(before, after, &mut changes);
+    schedules::describe(before, after, &local, &mut changes);
     dated(before, after, now, &mut changes);
     later(before, after, now, &mut changes);
-    guests(before.guest_rules(), after.guest_rules(), &mut changes);
+    guests(before.guest_rules(), after.guest_rules(), local.date(), &mut changes);
     changes.extend(described("quorum", "", before.quorum().changes(after.quorum())));
     changes.extend(described("migrations", "", before.migrations().changes(after.migrations())));
 
@@ -41,15 +90,6 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
     changes.extend(accepted.map(|item| format!("no notification is sent any more for {item}")));
     let withdrawn = before.accepted.iter().filter(|item| !after.accepted.contains(item));
     changes.extend(withdrawn.map(|item| format!("notifications are sent again for {item}")));
-
-    if changes.is_empty() {
-        changes.push(NOTHING.into());
-    }
-    if changes.len() > SENTENCES_AT_MOST {
-        let more = changes.len() - SENTENCES_AT_MOST;
-        changes.truncate(SENTENCES_AT_MOST);
-        changes.push(format!("and {more} more"));
-    }
     changes
 }
 
@@ -95,29 +135,6 @@ fn settings(
     let proven =
         before.wake.changes(&after.wake).into_iter().filter(|change| change.key == "proven");
     changes.extend(described("host", name.as_str(), proven.collect()));
-}
-
-fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
-    let by_name = |policy: &Policy| -> BTreeMap<String, Rule> {
-        policy.rules().iter().map(|rule| (rule.name.clone(), rule.clone())).collect()
-    };
-    let was = by_name(before);
-    let is = by_name(after);
-
-    for (name, rule) in &was {
-        let Some(now) = is.get(name) else {
-            changes.push(format!("policy {name} is removed"));
-            continue;
-        };
-
-        let mut settings = rule.changes(now);
-        // Windows are compared by when they open.
-        settings.retain(|change| change.key != "run");
-        changes.extend(described("policy", name, settings));
-    }
-
-    let new = is.keys().filter(|name| !was.contains_key(*name));
-    changes.extend(new.map(|name| format!("policy {name} is new")));
 }
 
 #[cfg(test)]
@@ -222,7 +239,8 @@ quorum"
             (
                 "hosts: [host3]",
                 "hosts: [host3]\n    except: [\"2026-11-28\", \"2026-11-29\"]",
-                "host3 has no window in the next 7 days any more",
+                "host3 has no window in the next 7 days any more; \
+                 policy weekend: `except` now has 28 Nov 2026 and 29 Nov 2026",
             ),
         ] {
             assert_eq!(changed(from, to).join("; "), described, "{to}");
@@ -242,7 +260,8 @@ quorum"
         assert_eq!(
             changed("hosts: [host2]", &with("2026-11-26..2026-12-04")).join("; "),
             "host2 has no window on 2026-11-26, 2026-11-27 and 2026-11-30; \
-             host2 is scheduled for 28 h of the next 7 days, not 50 h"
+             host2 is scheduled for 28 h of the next 7 days, not 50 h; \
+             policy office: `except` now has 26 Nov 2026 to 4 Dec 2026"
         );
 
         let opens = "0 8 * * Mon-Fri\", for: 10h }, { from: \"0 9 28 11 *\", for: 2h }";
@@ -257,7 +276,10 @@ quorum"
     fn changes_after_the_coming_week_are_reported() {
         let later = "policy office: its windows change, but not in the next 7 days";
         let holidays = "hosts: [host2]\n    except: [\"2026-12-24..2027-01-01\"]";
-        assert_eq!(changed("hosts: [host2]", holidays), [later]);
+        assert_eq!(
+            changed("hosts: [host2]", holidays),
+            ["policy office: `except` now has 24 Dec 2026 to 1 Jan 2027"]
+        );
         assert_eq!(
             changed(
                 "0 8 * * Mon-Fri\", for: 10h }",
@@ -265,9 +287,72 @@ quorum"
             ),
             [later]
         );
+    }
 
-        let past = "hosts: [host2]\n    except: [\"2026-10-01\"]";
-        assert_eq!(changed("hosts: [host2]", past), [NOTHING]);
+    #[test]
+    fn exceptions_are_listed_even_if_they_are_over() {
+        let with = |except: &str| {
+            must_read(&HOME.replace("[host2]", &format!("[host2]\n    except: [{except}]")))
+        };
+        assert_eq!(
+            preview(&with("05-01, 12-24"), &with("12-24, 2025-12-01..2025-12-06"), monday()),
+            [
+                "policy office: `except` now has 1 Dec 2025 to 6 Dec 2025 (in the past)",
+                "policy office: `except` no longer has 1 May",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_changed_time_zone_is_listed_once() {
+        // Both zones have the same clock.
+        assert_eq!(
+            changed("Europe/Berlin", "Europe/Paris"),
+            ["the time zone is Europe/Paris, not Europe/Berlin"]
+        );
+        assert_eq!(
+            changed("hosts: [host2]", "hosts: [host2]\n    timezone: Europe/Paris"),
+            ["policy office: its time zone is Europe/Paris, not Europe/Berlin"]
+        );
+    }
+
+    #[test]
+    fn the_hours_of_a_schedule_with_a_condition_or_prices_are_compared() {
+        let with = |keys: &str| {
+            let rule = format!("  - {{ name: batch, hosts: [host3], {keys} }}\nquorum");
+            must_read(&HOME.replace("quorum", &rule))
+        };
+        let hours =
+            "policy batch: its hours are every day 01:00 to 07:00, not every day 01:00 to 06:00";
+
+        for keys in [
+            "run: [{ from: '01:00', to: '06:00' }], when: builds > 0",
+            "run: [{ from: '01:00', to: '06:00', for: 2h }], cheapest: price",
+        ] {
+            let changes = |from, to| preview(&with(keys), &with(&keys.replace(from, to)), monday());
+            assert_eq!(changes("06:00", "07:00"), [hours], "{keys}");
+            assert_eq!(changes("06:00", "0 6 * * *"), [NOTHING], "{keys}");
+        }
+    }
+
+    #[test]
+    fn a_new_rule_is_listed_with_every_key() {
+        let rule = "guests:\n  - { match: { name: win11 }, in_use: wait, restart: false, needs: [nas], \
+                    run: [{ from: 'Sat 14:00', to: '20:00' }] }";
+        assert_eq!(
+            changed("guests:", rule),
+            ["guests named win11: a new rule, otherwise migrate, in_use wait, restart false (a \
+              container is not restarted to move it), needs nas, run Sat 14:00 to 20:00 (no host is \
+              woken for these hours)"]
+        );
+
+        let schedule = "  - { name: batch, hosts: [host3], run: [{ from: '01:00', for: 2h }], \
+                        when: builds > 0, except: [05-01, 2025-01-01] }\nquorum";
+        assert_eq!(
+            changed("quorum", schedule),
+            ["policy batch is new, for host3: every day 01:00 to 03:00; except 1 May; only while \
+              `builds > 0`; except 1 Jan 2025 (in the past)"]
+        );
     }
 
     #[test]
@@ -308,7 +393,12 @@ quorum"
             (
                 "  - match: { tag: gpu }",
                 "  - match: { vmid: [100, 101] }\n    pinned: true\n  - match: { tag: gpu }",
-                "guests 100 and 101: a new rule, otherwise keep-awake",
+                "guests 100 and 101: a new rule, otherwise keep-awake, pinned true",
+            ),
+            (
+                "tier: high,",
+                "tier: high, quiet: [{ from: '01:00', to: '07:00' }],",
+                "host3: its quiet hours are now every day 01:00 to 07:00",
             ),
             (
                 "quorum:",
@@ -352,6 +442,7 @@ quorum"
         assert_eq!(
             described,
             [
+                "the time zone is unset, not Europe/Berlin",
                 "host2 is no longer in the policy; spot leaves it alone",
                 "host3 is no longer in the policy; spot leaves it alone",
                 "policy office is removed",

@@ -191,6 +191,13 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     out + &footer
 }
 
+/// The days of one host, without what is said about it below them.
+pub(super) fn draw_days(console: &Console, agenda: &Agenda, host: &HostName) -> String {
+    let windows: Vec<_> = agenda.windows.iter().filter(|window| window.host == *host).collect();
+    let planned = agenda.hours_of(host).map(|hours| hours.periods.as_slice());
+    table(console, &day_rows(console, agenda, &windows, planned))
+}
+
 /// The sections below the chart.
 fn footer(console: &Console, agenda: &Agenda) -> String {
     let mut out: String = agenda

@@ -4,11 +4,14 @@
 //! after the whole policy was checked with that copy, and the user has agreed to the changes. A text
 //! that is not saved, for whatever reason, is kept.
 
+mod changes;
+mod charts;
 mod dialog;
 mod draft;
 mod editor;
 mod installation;
 mod review;
+mod skips;
 mod target;
 mod whole_policy;
 
@@ -145,7 +148,7 @@ async fn edit_draft(
         let (question, outcome) = match review::check(config, file, draft)? {
             Verdict::Valid { before, after } => {
                 let status = dialog.unless_interrupted(installation.status_for(&file.path)).await?;
-                review::print_changes(before.as_deref(), &after, status.as_ref())?;
+                changes::print(before.as_deref(), &after, status.as_ref())?;
                 (format!("Save this as {shown}?"), Outcome::Saved)
             }
             // Otherwise a policy with errors in two files could never be fixed.

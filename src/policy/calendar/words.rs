@@ -33,19 +33,28 @@ impl Window {
         format!("{} {end}", self.from.in_words())
     }
 
+    pub(crate) fn exceptions(&self) -> &[Except] {
+        &self.except
+    }
+
+    /// Whether both have the same `from` and the same end, whatever their zones and exceptions are.
+    pub(crate) fn has_times_of(&self, other: &Window) -> bool {
+        self.from == other.from && self.close == other.close
+    }
+
     /// The exceptions that are not over on `today`.
     pub(crate) fn coming_exceptions(&self, today: Date) -> Vec<String> {
-        self.except
-            .iter()
-            .filter(|except| !matches!(except, Except::Dates { last, .. } if *last < today))
-            .map(Except::in_words)
-            .collect()
+        self.except.iter().filter(|except| !except.is_over(today)).map(Except::in_words).collect()
     }
 }
 
 impl Except {
+    pub(crate) fn is_over(&self, today: Date) -> bool {
+        matches!(self, Except::Dates { last, .. } if *last < today)
+    }
+
     /// `1 May`, `24 Dec 2036 to 2 Jan 2037`.
-    fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let yearly = |(month, day)| date(ANY_YEAR, month, day);
         let (first, last, form) = match *self {
             Except::Dates { first, last } => (first, last, "%-d %b %Y"),

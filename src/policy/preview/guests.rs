@@ -3,15 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
+use jiff::civil::Date;
 use spot_messages::list;
 use spot_model::{GuestKind, Vmid};
 
 use super::described;
-use crate::describe::Describe;
+use super::schedules::exceptions;
 use crate::keys::Section;
 use crate::{GuestRule, Match};
 
-pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Vec<String>) {
+pub(super) fn guests(
+    before: &[GuestRule],
+    after: &[GuestRule],
+    today: Date,
+    changes: &mut Vec<String>,
+) {
     // Both calls need the lists before they are split.
     let (before, after) = (split_along(before, after), split_along(after, before));
     let labels = |rules: &[GuestRule]| -> Vec<String> {
@@ -26,6 +32,9 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
             Some(now) if now == rule => {}
             Some(now) => {
                 changes.push(format!("{label}: {}", changed_settings(rule, now)));
+                if let Some((was, is)) = rule.run.first().zip(now.run.first()) {
+                    changes.extend(exceptions(label, was, is, today));
+                }
             }
             None if is_one_guest(&rule.matches) => {
                 changes.push(format!("{label}: its rule is removed"));
@@ -142,10 +151,25 @@ fn changed_settings(before: &GuestRule, after: &GuestRule) -> String {
     described("guest", "", before.changes(after)).collect::<Vec<_>>().join(", ")
 }
 
+/// Every key that a new rule has in its file. `otherwise` always applies, so it is always named.
 fn describe(rule: &GuestRule) -> String {
-    let otherwise = rule.otherwise.describe();
-    match rule.prefer.as_slice() {
-        [] => format!("otherwise {otherwise}"),
-        _ => format!("prefer {}, otherwise {otherwise}", rule.prefer.describe()),
+    let is_listed =
+        |key: &str| key == "otherwise" || (key != "match" && rule.written.0.contains(&key));
+    let settings: Vec<String> = rule
+        .values()
+        .into_iter()
+        .filter(|(key, _)| is_listed(key))
+        .map(|(key, value)| format!("{key} {value}{}", explanation(key, rule)))
+        .collect();
+    settings.join(", ")
+}
+
+/// What a key does, where its name suggests something else.
+fn explanation(key: &str, rule: &GuestRule) -> &'static str {
+    match key {
+        "restart" if rule.restart => " (a container may be restarted to move it)",
+        "restart" => " (a container is not restarted to move it)",
+        "run" => " (no host is woken for these hours)",
+        _ => "",
     }
 }

@@ -17,10 +17,10 @@ use crate::{Policy, Rule};
 /// Windows are compared this far ahead.
 const WEEK: SignedDuration = SignedDuration::from_hours(7 * 24);
 /// Later changes are detected up to this limit, the same as in `spot check`.
-const HORIZON: SignedDuration = SignedDuration::from_hours(400 * 24);
+pub(super) const HORIZON: SignedDuration = SignedDuration::from_hours(400 * 24);
 /// The maximum number of periods for one host in a week; more are a mistake that `spot check`
 /// reports.
-const PERIODS_AT_MOST: usize = 2_000;
+pub(super) const PERIODS_AT_MOST: usize = 2_000;
 
 /// A period in which windows keep a host on.
 type WindowPeriod = (Timestamp, Timestamp);
@@ -57,7 +57,7 @@ pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: 
     }
 }
 
-/// Rules whose windows or exceptions change something only after the coming week.
+/// Rules whose windows change something only after the coming week.
 pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     let (Ok(week), Ok(end)) = (now.checked_add(WEEK), now.checked_add(HORIZON)) else { return };
     let differ = |host: &HostName, from, end| {
@@ -68,9 +68,8 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
         let Some(is) = after.rules().iter().find(|is| is.name == rule.name) else { continue };
         changes.extend(describe_needed_length(rule, is));
 
-        // `dated` describes the windows that open only once.
-        let recurs = |window: &&Window| window.once().is_none();
-        if is.run.iter().filter(recurs).eq(rule.run.iter().filter(recurs)) {
+        // Variable hours, exceptions, time zones and single dates have their own sentences.
+        if has_variable_hours(rule) || has_variable_hours(is) || have_same_times(rule, is) {
             continue;
         }
 
@@ -85,6 +84,21 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
             ));
         }
     }
+}
+
+/// Whether a signal or prices decide in which part of its windows a rule has its hosts on.
+pub(super) fn has_variable_hours(rule: &Rule) -> bool {
+    rule.when.is_some() || rule.cheapest.is_some()
+}
+
+/// Whether the recurring windows of both rules are written with the same times.
+pub(super) fn have_same_times(was: &Rule, is: &Rule) -> bool {
+    recurring(was).count() == recurring(is).count()
+        && recurring(was).zip(recurring(is)).all(|(was, is)| was.has_times_of(is))
+}
+
+fn recurring(rule: &Rule) -> impl Iterator<Item = &Window> {
+    rule.run.iter().filter(|window| window.once().is_none())
 }
 
 /// Windows with a date that come or go, however far ahead. Those that are over change nothing.
@@ -251,7 +265,8 @@ fn describe_next_window(
     let after = first(is);
 
     match (open(before), open(after), after) {
-        (true, false, _) => return changes.push(no_open_window(name)),
+        // That is among the losses.
+        (true, false, _) => return,
         (false, true, Some((_, closes))) if closes < end => {
             return changes.push(format!("{name} has an open window now, until {closes}"));
         }
@@ -275,11 +290,6 @@ fn describe_next_window(
         let shift = shift(closed, closes);
         changes.push(format!("the next window of {name} closes {shift}"));
     }
-}
-
-/// The sentence about a host that loses the window which is open now.
-pub fn no_open_window(name: &HostName) -> String {
-    format!("{name} has no open window now; without another reason it goes off in half an hour")
 }
 
 fn total(periods: &[WindowPeriod]) -> Duration {

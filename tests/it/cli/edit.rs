@@ -1,5 +1,7 @@
 //! `spot edit` at a terminal, with shell commands in place of an editor.
 
+mod changes;
+
 use std::fs;
 use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, symlink};
