@@ -4,12 +4,15 @@
 //! A mode is set exactly, whatever the umask: root writes these files, and the service reads them
 //! as another user.
 
+mod access;
+
 use std::fs::{File, Permissions};
 use std::io::Write as _;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use rustix::fs::{AtFlags, CWD, StatxAttributes, StatxFlags, statx};
 
 /// The name of a policy file that `spot` writes.
 pub const FIRST_POLICY: &str = "home.yaml";
@@ -38,10 +41,19 @@ fn create_folders(path: &Path, mode: u32) -> std::io::Result<()> {
         // `a/..` counts as missing until `a` is created, but it is an old folder that keeps its
         // mode.
         if created.file_name().is_some() {
-            std::fs::set_permissions(created, Permissions::from_mode(mode))?;
+            set_mode(created, mode)?;
         }
     }
     Ok(())
+}
+
+/// A file system with fixed modes, such as `/etc/pve`, may refuse. That is accepted if its own mode
+/// allows nothing more.
+fn set_mode(path: &Path, mode: u32) -> std::io::Result<()> {
+    std::fs::set_permissions(path, Permissions::from_mode(mode)).or_else(|why| {
+        let allows_more = path.metadata()?.permissions().mode() & 0o777 & !mode != 0;
+        if allows_more { Err(why) } else { Ok(()) }
+    })
 }
 
 /// Keeps a file that will be overwritten under another name, with its permissions, and without
@@ -53,29 +65,40 @@ pub fn back_up(path: &Path) -> anyhow::Result<PathBuf> {
         let mut old = path.as_os_str().to_owned();
         old.push(if nth == 1 { ".old".to_owned() } else { format!(".old{nth}") });
         let old = PathBuf::from(old);
-        match std::fs::hard_link(path, &old) {
-            Ok(()) => return Ok(old),
-            Err(why) if why.kind() == std::io::ErrorKind::AlreadyExists => {}
-            Err(why) => {
-                return Err(why).with_context(|| format!("cannot keep {}", path.display()));
-            }
+        if old.symlink_metadata().is_ok() {
+            continue;
         }
+
+        // `/etc/pve` has no hard links.
+        std::fs::hard_link(path, &old)
+            .or_else(|_| copy(path, &old))
+            .with_context(|| format!("cannot keep {}", path.display()))?;
+        return Ok(old);
     }
     anyhow::bail!("{} was kept {KEPT_AT_MOST} times already; move those away", path.display())
 }
 
-/// Gives an existing file a new text, and keeps a copy. Its owner, its mode and a link to it stay.
-pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
+/// Copies a file within its directory, with its owner and its permissions.
+fn copy(path: &Path, to: &Path) -> std::io::Result<()> {
+    let mut copy = Replacement::begin(path)?;
+    copy.write(&std::fs::read(path)?)?;
+    std::fs::rename(&copy.temporary, to)
+}
+
+/// Gives an existing file a new text, and returns where the old one is kept. Its owner, its
+/// permissions and a link to it stay.
+pub fn replace(path: &Path, text: &str) -> anyhow::Result<PathBuf> {
     let cannot_write = || format!("cannot write {}", path.display());
     let mut replacement = Replacement::begin(path).with_context(cannot_write)?;
     replacement.write(text.as_bytes()).with_context(cannot_write)?;
 
-    back_up(&replacement.file)?;
-    replacement.finish().with_context(cannot_write)
+    let backup = back_up(if path.is_symlink() { &replacement.file } else { path })?;
+    replacement.finish().with_context(cannot_write)?;
+    Ok(backup)
 }
 
-/// The next version of an existing file, with its owner and its mode. It is written beside that
-/// file under a hidden name, and is removed again unless it is finished.
+/// The next version of an existing file, with its owner and its permissions. It is written beside
+/// that file under a hidden name, and is removed again unless it is finished.
 pub struct Replacement {
     /// The old file, behind any symbolic links.
     file: PathBuf,
@@ -84,17 +107,21 @@ pub struct Replacement {
 }
 
 impl Replacement {
-    /// Fails if this user cannot create a file there, or cannot give it the owner of the old one.
+    /// Fails if this user cannot put a new file there, or if that would change who may use it.
     pub fn begin(path: &Path) -> std::io::Result<Replacement> {
         let file = path.canonicalize()?;
-        let old = file.metadata()?;
+        if is_mount_point(&file) {
+            return Err(std::io::Error::other(
+                "the file itself is a mount point; change it where it is mounted from, or mount its \
+                 directory instead",
+            ));
+        }
 
         let template = file.with_file_name(".spot-XXXXXX");
         let (descriptor, temporary) = nix::unistd::mkstemp(&template)?;
         let replacement = Replacement { file, temporary, handle: File::from(descriptor) };
 
-        fchown(&replacement.handle, Some(old.uid()), Some(old.gid()))?;
-        replacement.handle.set_permissions(old.permissions())?;
+        access::copy(&replacement.file, &replacement.handle)?;
         Ok(replacement)
     }
 
@@ -121,6 +148,12 @@ impl Drop for Replacement {
     }
 }
 
+/// Linux tells this since version 5.8. Before that, only the final rename fails.
+fn is_mount_point(file: &Path) -> bool {
+    statx(CWD, file, AtFlags::empty(), StatxFlags::empty())
+        .is_ok_and(|status| status.stx_attributes.contains(StatxAttributes::MOUNT_ROOT))
+}
+
 /// Writes a temporary file and renames it, so that no reader gets half a file.
 pub fn write_file(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let mut temporary = path.as_os_str().to_owned();
@@ -132,7 +165,7 @@ pub fn write_file(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let write = || -> std::io::Result<()> {
         let mut file =
             std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
-        file.set_permissions(Permissions::from_mode(mode))?;
+        set_mode(&temporary, mode)?;
         file.write_all(text.as_bytes())?;
         file.sync_all()?;
         std::fs::rename(&temporary, path)
@@ -158,5 +191,18 @@ mod tests {
         assert_eq!([mode(&top.path().join("spot")), mode(&inner)], [0o777; 2]);
         assert_eq!(mode(&inner.join(FIRST_POLICY)), 0o666);
         assert_eq!(mode(top.path()), before);
+    }
+
+    #[test]
+    fn a_copy_in_place_of_a_hard_link_has_the_same_text_and_mode() {
+        let top = tempfile::tempdir().unwrap();
+        let [file, old] = ["home.yaml", "home.yaml.old"].map(|name| top.path().join(name));
+        write_file(&file, "hosts: {}", 0o640).unwrap();
+
+        copy(&file, &old).unwrap();
+
+        assert_eq!(std::fs::read_to_string(&old).unwrap(), "hosts: {}");
+        assert_eq!(old.metadata().unwrap().permissions().mode() & 0o777, 0o640);
+        assert_eq!(top.path().read_dir().unwrap().count(), 2);
     }
 }

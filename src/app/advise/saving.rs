@@ -64,12 +64,15 @@ pub fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::R
 
 /// Writes the policy, and returns where the file that it replaces is kept.
 pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {
+    if file.is_file() || file.is_symlink() {
+        return files::replace(file, text).map(Some);
+    }
+
     if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         files::create_folder(folder, 0o755)?;
     }
-    let backup = file.is_file().then(|| files::back_up(file)).transpose()?;
     files::write_file(file, text, 0o644)?;
-    Ok(backup)
+    Ok(None)
 }
 
 /// What `spot.yaml` is to get.
@@ -100,7 +103,8 @@ impl ConfigAdditions<'_> {
         }
 
         edit::validate(file, &text)?;
-        files::replace(file, &text)
+        files::replace(file, &text)?;
+        Ok(())
     }
 }
 
@@ -108,4 +112,27 @@ impl ConfigAdditions<'_> {
 fn scalar(price: &str) -> String {
     let is_plain = price.chars().all(|c| c.is_alphanumeric() || " .€$£".contains(c));
     if is_plain { price.to_owned() } else { serde_json::Value::from(price).to_string() }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::os::unix::fs::{PermissionsExt, symlink};
+
+    use super::*;
+
+    #[test]
+    fn the_policy_behind_a_link_is_replaced_with_its_mode_and_kept_as_a_copy() {
+        let top = tempfile::tempdir().unwrap();
+        let [real, link] = ["real.yaml", "home.yaml"].map(|name| top.path().join(name));
+        files::write_file(&real, "old", 0o640).unwrap();
+        symlink(&real, &link).unwrap();
+
+        let backup = write_policy(&link, "new").unwrap().expect("a copy");
+
+        assert!(link.is_symlink());
+        assert_eq!(fs::read_to_string(&real).unwrap(), "new");
+        assert_eq!(real.metadata().unwrap().permissions().mode() & 0o777, 0o640);
+        assert_eq!(fs::read_to_string(backup).unwrap(), "old");
+    }
 }

@@ -1,6 +1,7 @@
 //! `spot edit` at a terminal, with shell commands in place of an editor.
 
 mod changes;
+mod permissions;
 
 use std::fs;
 use std::net::TcpListener;
