@@ -10,6 +10,7 @@ mod dialog;
 mod draft;
 mod editor;
 mod installation;
+mod leftovers;
 mod review;
 mod skips;
 mod target;
@@ -77,7 +78,16 @@ pub async fn edit(config: &ConfigPath, args: &EditArgs, yes: bool) -> anyhow::Re
     match outcome {
         Ok(Outcome::Unchanged) => {
             output::line(&format!("{shown} is unchanged."))?;
-            discard_unchanged(draft);
+            let has_written = draft.was_saved() || draft.directory_with_rescue_copy().is_some();
+            if dialog.has_editor_returned_at_once() && !has_written {
+                let kept = escaped(&hints::quoted(&draft.path().to_string_lossy()));
+                output::remark(&format!(
+                    "The editor returned at once. If it is still open, make it wait the next time, \
+                     as in `VISUAL='code --wait' spot edit`. Its copy is kept in {kept}"
+                ));
+            } else {
+                discard_unchanged(draft);
+            }
         }
         Ok(Outcome::SavedAmongErrors) => {
             draft.remove();
@@ -123,6 +133,7 @@ async fn prepare(
     let mut dialog = Dialog::open(yes)?;
     let file = target::choose_file(&path, &mut dialog).await?;
     let file = EditedFile::open(config, file, &path, installation)?;
+    leftovers::mention(&file);
     let draft = Draft::create(&file.path, &file.original)?;
     Ok((dialog, file, draft))
 }

@@ -1,6 +1,7 @@
 //! `spot edit` at a terminal, with shell commands in place of an editor.
 
 mod changes;
+mod leftovers;
 mod permissions;
 
 use std::fs;

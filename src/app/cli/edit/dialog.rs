@@ -6,6 +6,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 
 use anyhow::Context;
+use jiff::SignedDuration;
 use nix::sys::signal::Signal::{SIGINT, SIGQUIT, SIGXFSZ};
 use nix::sys::termios::{self, SetArg};
 use tokio::signal::unix::{SignalKind, signal};
@@ -16,12 +17,16 @@ use crate::cli::job::Signals;
 use crate::terminal::output;
 use crate::terminal::questions::{Interrupted, Prompter};
 
+/// An editor that ends sooner may have only passed the file on to a window of its own.
+const RETURNS_AT_ONCE_WITHIN: SignedDuration = SignedDuration::from_secs(3);
+
 pub struct Dialog {
     editor: Editor,
     signals: Signals,
     /// `--yes`, which answers only whether to save.
     yes: bool,
     has_left_editor_open: bool,
+    has_editor_returned_at_once: bool,
 }
 
 impl Dialog {
@@ -36,11 +41,18 @@ impl Dialog {
         // stays installed after its stream is dropped.
         drop(signal(SignalKind::from_raw(SIGXFSZ as i32))?);
         let signals = Signals::listen()?;
-        Ok(Dialog { editor: Editor::find()?, signals, yes, has_left_editor_open: false })
+        Ok(Dialog {
+            editor: Editor::find()?,
+            signals,
+            yes,
+            has_left_editor_open: false,
+            has_editor_returned_at_once: false,
+        })
     }
 
     /// Waits until the editor has ended with success.
     pub async fn run_editor(&mut self, file: &Path) -> anyhow::Result<()> {
+        let started = crate::now();
         let mut process = self.editor.start(file)?;
         let status = loop {
             tokio::select! {
@@ -53,6 +65,8 @@ impl Dialog {
             }
         };
 
+        self.has_editor_returned_at_once =
+            crate::now().duration_since(started) < RETURNS_AT_ONCE_WITHIN;
         // A hangup can end the shell around the editor before the editor has written its rescue copy.
         self.has_left_editor_open = status.signal().is_some();
         self.signals.skip_pending().await;
@@ -62,6 +76,10 @@ impl Dialog {
     /// Whether the editor may still write its file, or a rescue copy beside it.
     pub fn has_left_editor_open(&self) -> bool {
         self.has_left_editor_open
+    }
+
+    pub fn has_editor_returned_at_once(&self) -> bool {
+        self.has_editor_returned_at_once
     }
 
     /// The index of the file that the user picks.
