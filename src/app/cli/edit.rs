@@ -92,6 +92,9 @@ pub async fn edit(config: &ConfigPath, args: &EditArgs, yes: bool) -> anyhow::Re
         Ok(Outcome::SavedAmongErrors) => {
             draft.remove();
             output::line(&format!("Saved {shown}. Other files of the policy still have errors."))?;
+            if let Some(sentence) = installation.other_source(&file.path) {
+                output::line(&sentence)?;
+            }
         }
         Ok(Outcome::Saved) => {
             draft.remove();

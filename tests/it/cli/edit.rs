@@ -139,6 +139,23 @@ fn a_directory_that_the_service_does_not_read_is_only_saved() {
     let (code, said) = answered(talk, SAVE, "y");
 
     assert!(code == 0 && said.contains("Saved ") && !said.contains("in force"), "{said}");
+    let in_use = format!("does not read this file, but {}", home.path("policies").display());
+    assert!(said.contains(&in_use), "{said}");
+}
+
+#[test]
+fn beside_a_spot_yaml_that_names_git_only_a_clone_is_edited() {
+    let home = Home::new();
+    let git = "policies: { git: /srv/home.git, branch: live }";
+    home.configure(|config| config.replace("policies: policies", git));
+    let edit = || at_terminal(&home.folder, LATER, "exec \"$SPOT\" edit");
+
+    let (code, said) = edit().ends();
+    assert!(code == 1 && said.contains("branch live of /srv/home.git"), "{said}");
+
+    fs::create_dir(home.path(".git")).expect("created");
+    let (code, said) = answered(edit(), SAVE, "y");
+    assert!(code == 0 && home.read(FILE).contains("0 21 "), "{said}");
 }
 
 #[test]

@@ -46,7 +46,7 @@ impl Installation {
     }
 
     /// Where the service reads its policies, or will read them once it runs.
-    fn location(&self) -> Option<PolicyLocation> {
+    pub fn location(&self) -> Option<PolicyLocation> {
         match self {
             Installation::Unknown => None,
             Installation::Running(_, location) => Some(location.clone()),
@@ -69,10 +69,28 @@ impl Installation {
         client::query_service(config, Query::Status).await.ok().flatten()
     }
 
+    /// What the running service reads, if that does not include `file`.
+    pub fn other_source(&self, file: &Path) -> Option<String> {
+        let Installation::Running(_, location) = self else { return None };
+        let sentence = match location {
+            PolicyLocation::Path(_) if self.policy_with(file).is_some() => return None,
+            PolicyLocation::Path(path) => {
+                format!("The running service does not read this file, but {path}.")
+            }
+            PolicyLocation::Git { repository, branch, .. } => format!(
+                "The running service reads the branch {branch} of {repository}, so this takes \
+                 effect only once it is committed and pushed there."
+            ),
+        };
+        Some(escaped(&sentence))
+    }
+
     /// Waits until the saved `file` is in force, and returns a sentence about the result. `None` if
-    /// no running service reads that file.
+    /// no service runs.
     pub async fn put_in_force(&self, file: &Path) -> Option<String> {
-        self.policy_with(file)?;
+        if self.policy_with(file).is_none() {
+            return self.other_source(file);
+        }
         let not_asked = |why: &anyhow::Error| {
             format!("The service could not be asked whether it is in force: {why:#}")
         };

@@ -44,15 +44,15 @@ pub fn locate(
     );
 
     let (origin, _state) = check::locate_policies(config, None, "spot edit PATH")?;
-    let default = PolicyLocation::from(&origin);
-    let location = match installation {
-        // spot.yaml names a directory, but the service has not loaded that change yet.
-        Installation::Running(file, in_use @ PolicyLocation::Git { .. })
-            if file.policies == origin =>
+    let location = match (PolicyLocation::from(&origin), installation.location()) {
+        // The directory was left behind by the move to git, or the service has not loaded a
+        // spot.yaml that names it yet.
+        (PolicyLocation::Path(path), Some(in_use @ PolicyLocation::Git { .. }))
+            if !is_in_clone(Path::new(&path)) =>
         {
-            in_use.clone()
+            in_use
         }
-        _ => default,
+        (default, _) => default,
     };
 
     Ok(match location {
@@ -63,6 +63,10 @@ pub fn locate(
             hints::quoted(&path)
         )),
     })
+}
+
+fn is_in_clone(path: &Path) -> bool {
+    path.ancestors().any(|directory| directory.join(".git").exists())
 }
 
 fn ensure_exists(path: &Path) -> anyhow::Result<()> {
