@@ -179,6 +179,7 @@ async fn edit_draft(
         }
         // An editor that runs in the background may have written again after the check.
         anyhow::ensure!(draft.read()? == text, "the text has changed since it was checked");
+        review::check_again(config, file, draft, matches!(outcome, Outcome::Saved))?;
         file.replace(&text)?;
         return Ok(outcome);
     }

@@ -292,6 +292,23 @@ fn a_file_that_changes_during_the_question_is_not_overwritten() {
 }
 
 #[test]
+fn another_file_that_changes_during_the_question_is_checked_too() {
+    let schedule = "policies: [{ name: late, hosts: [HOST], run: [{ from: '22:00', for: 1h }] }]\n";
+    for (host, is_saved) in [("host2", true), ("host3", false)] {
+        let desk = Desk::new();
+
+        let mut talk = desk.edit("sed -i s/host3/host4/g", FILE);
+        talk.says(SAVE);
+        desk.write("policies/late.yaml", &schedule.replace("HOST", host));
+        talk.answer("y");
+        let (code, said) = talk.ends();
+
+        assert_eq!((code == 0, desk.read(FILE) != POLICY), (is_saved, is_saved), "{said}");
+        assert!(is_saved || said.contains("late.yaml:1:") && kept_text(&said).contains("host4"));
+    }
+}
+
+#[test]
 fn a_full_disk_loses_neither_the_policy_nor_the_new_text() {
     let desk = Desk::new();
     let long = format!("{POLICY}{}", "# A comment.\n".repeat(500));

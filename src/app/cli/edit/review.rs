@@ -24,16 +24,7 @@ pub enum Verdict {
 
 /// Prints the errors and warnings as `spot check` does.
 pub fn check(config: &ConfigPath, file: &EditedFile, draft: &Draft) -> anyhow::Result<Verdict> {
-    let (whole, files, reading) = file
-        .policies
-        .iter()
-        .map(|whole| {
-            let files = with_draft(whole, draft);
-            let reading = check::examine(config, &files);
-            (whole, files, reading)
-        })
-        .min_by_key(|(.., reading)| errors(reading).count())
-        .expect("an edited file is part of a policy");
+    let (whole, files, reading) = read_best(config, file, draft);
     check::print_faults(&reading.faults, &files.files)?;
     if whole.ignores_neighbours {
         output::remark(
@@ -52,6 +43,44 @@ pub fn check(config: &ConfigPath, file: &EditedFile, draft: &Draft) -> anyhow::R
         None if before.is_none() => Verdict::ErrorsElsewhere,
         None => Verdict::Invalid,
     })
+}
+
+/// Fails if another file of the policy has changed since the check, and the draft would now make the
+/// policy invalid. `was_valid` says whether the policy passed that check with the draft.
+pub fn check_again(
+    config: &ConfigPath,
+    file: &EditedFile,
+    draft: &Draft,
+    was_valid: bool,
+) -> anyhow::Result<()> {
+    let (whole, files, reading) = read_best(config, file, draft);
+    if reading.policy.is_some() || !(was_valid || whole.is_valid()) {
+        return Ok(());
+    }
+
+    let errors: Vec<Diagnostic> = errors(&reading).cloned().collect();
+    check::print_faults(&errors, &files.files)?;
+    anyhow::bail!(
+        "another file of the policy has changed in the meantime, and the policy now has these \
+         errors; edit it again, and copy your changes into it"
+    )
+}
+
+/// Of the policies that `file` may be part of, the one that has the fewest errors with the draft.
+fn read_best<'f>(
+    config: &ConfigPath,
+    file: &'f EditedFile,
+    draft: &Draft,
+) -> (&'f WholePolicy, PolicyRevision, ParsedPolicy) {
+    file.policies
+        .iter()
+        .map(|whole| {
+            let files = with_draft(whole, draft);
+            let reading = check::examine(config, &files);
+            (whole, files, reading)
+        })
+        .min_by_key(|(.., reading)| errors(reading).count())
+        .expect("an edited file is part of a policy")
 }
 
 /// Keeps a user who has changed nothing from taking an invalid policy for a working one.
