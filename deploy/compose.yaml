@@ -3,7 +3,7 @@
 #
 #     docker compose run --rm spot init --clock trust    asks for an address and a token, writes ./config
 #     docker compose up --detach                         runs the service
-#     docker compose exec spot spot status               or up host2, why host2, …
+#     docker compose exec spot spot status               or up host2, why host2, edit, …
 #
 # (With Podman: `docker-compose` on its socket. The `podman-compose` of Debian 12 cannot do `network_mode: host`.)
 # `--clock trust`: in a container spot cannot check the clock, so keep that of the machine

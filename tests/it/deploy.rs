@@ -333,7 +333,7 @@ fn the_containerfile_matches_the_program() {
     // The programs that spot runs itself.
     let packages = all("RUN").join(" ");
     assert!(
-        [" git ", " ipmitool ", " openssh-client "]
+        [" git ", " ipmitool ", " nano ", " openssh-client "]
             .iter()
             .all(|package| packages.contains(package))
     );

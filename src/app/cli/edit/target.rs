@@ -179,6 +179,10 @@ fn cannot(verb: &str, path: &Path, why: &std::io::Error) -> anyhow::Error {
         ErrorKind::PermissionDenied => anyhow::anyhow!(
             "you have no permission to {verb} {path}; run the command as root, for example with sudo"
         ),
+        ErrorKind::ReadOnlyFilesystem => anyhow::anyhow!(
+            "cannot {verb} {path}, because it is mounted read-only; in a container, change it on the \
+             machine outside"
+        ),
         _ => anyhow::anyhow!("cannot {verb} {path}: {why}"),
     }
 }
