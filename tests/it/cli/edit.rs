@@ -206,8 +206,9 @@ fn a_text_that_is_not_saved_is_kept() {
         (TYPO, AGAIN, "n", "hihg"),
         (LATER, SAVE, "n", "0 21 "),
         (LATER, SAVE, CTRL_C, "0 21 "),
-        // Ctrl-C while the editor runs.
-        (&format!("{LATER} \"$1\"; echo editing; exec cat - "), "editing", CTRL_C, "0 21 "),
+        // Ctrl-C while the editor runs. It shows the text itself, because the shell before it would
+        // swallow the signal.
+        (&format!("{LATER} \"$1\"; exec cat \"$1\" - "), "0 21 ", CTRL_C, "0 21 "),
     ] {
         let desk = Desk::new();
 
