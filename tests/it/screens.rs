@@ -9,6 +9,7 @@ mod history;
 mod manual;
 mod pve_messages;
 mod scene;
+mod terminal;
 mod time_off;
 mod times;
 mod web;

@@ -13,6 +13,7 @@ mod following;
 mod previews;
 mod progress;
 mod replies;
+mod status_lines;
 mod submission;
 
 pub use confirmation::{Consent, Submitted, confirm, confirm_and_submit, prompt_yes_no};

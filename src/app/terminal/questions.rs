@@ -12,6 +12,7 @@ use std::io::{BufRead, IsTerminal, Write};
 use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
 pub use progress::Progress;
 use spot_pve::Secret;
+pub use terminal::can_redraw;
 
 use crate::terminal::output::{Console, escaped};
 
@@ -173,7 +174,7 @@ impl Prompter {
         let read = |answer: &str| chosen_item(&items, answer);
         let rows = items.iter().zip(1..).map(|(item, number)| format!("{number}. {item}"));
 
-        if terminal::can_redraw() {
+        if can_redraw() {
             discard_early_keys();
             prompt(&format!("{text}\n"))?;
             let rows: Vec<_> =
@@ -297,7 +298,7 @@ fn discard_early_keys() {
 /// Asks `question`, and reads one line.
 fn read_line(question: &str) -> anyhow::Result<String> {
     discard_early_keys();
-    if terminal::can_redraw() {
+    if can_redraw() {
         return terminal::line(&wrapped(question));
     }
 

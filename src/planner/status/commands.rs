@@ -24,6 +24,10 @@ pub struct CommandView {
     pub at: Timestamp,
     /// How far it is, or how it ended.
     pub sentence: String,
+    /// The step that `sentence` tells of, without its times. Absent while the command waits for
+    /// something or has met a failure, and once it has ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub step: Option<String>,
     /// What helps, if it does not go on by itself.
     pub remedy: Text,
     /// When it goes on, if that is known.
@@ -71,7 +75,14 @@ impl CommandView {
             self.state = state;
             self.at = at;
         }
-        CommandView { sentence, remedy: Text::default(), until: None, hold: None, ..self }
+        let remedy = Text::default();
+        CommandView { sentence, step: None, remedy, until: None, hold: None, ..self }
+    }
+
+    /// This command at a step that goes as usual. `times` follows the step in its sentence.
+    pub fn at_step(self, at: Timestamp, step: String, times: &str) -> CommandView {
+        let sentence = format!("{step}{times}");
+        CommandView { step: Some(step), ..self.with_state(at, CommandState::UnderWay, sentence) }
     }
 
     /// Whether it no longer changes.

@@ -283,8 +283,7 @@ impl ProgressTracker {
         }
 
         let announced_end = self.announced_ends.entry(command.host.clone()).or_default();
-        let sentence = turn.step(&command, announced_end);
-        command.with_state(turn.now, CommandState::UnderWay, sentence)
+        turn.step(&command, announced_end).applied_to(command, turn.now)
     }
 }
 
@@ -389,6 +388,7 @@ impl TurnSnapshot<'_> {
             state: CommandState::UnderWay,
             at: self.now,
             sentence: String::new(),
+            step: None,
             remedy: Text::default(),
             until: None,
             hold: None,

@@ -18,10 +18,10 @@ fn the_transcripts_of_the_manual_are_those_of_the_program() {
     scene.at("Mon 19:00", "host2 is on for the evening");
     scene.spot("status");
     scene.spot("why host2");
-    scene.spot("up host3 --until 23:00");
+    scene.spot_at_terminal("up host3 --until 23:00");
 
     scene.at("Mon 21:00", "anna has finished early");
-    scene.spot("down host3");
+    scene.spot_at_terminal("down host3");
     scene.matches("manual");
 
     let screens = fs::read_to_string(root().join("tests/screens/manual.txt")).expect("a snapshot");

@@ -134,10 +134,30 @@ impl Scene {
 
     /// Runs `spot` with these arguments, and writes its output and any exit code but 0.
     pub fn spot(&mut self, arguments: &str) {
+        let mut command = fixture::spot();
+        command.args(arguments.split(' '));
+
+        let (output, code) = self.run(command);
+        self.write(&screen(arguments, &output, code));
+    }
+
+    /// The same with a terminal for the output. Writes what stays on it, and returns all that was
+    /// drawn. The input is no terminal, so no question is asked.
+    pub fn spot_at_terminal(&mut self, arguments: &str) -> String {
+        let line = format!("exec '{}' {arguments} </dev/null", fixture::PROGRAM);
+        let mut command = fixture::with_plain_output("script");
+        command.env("TERM", "xterm").args(["-qefc", &line, "/dev/null"]);
+
+        let (drawn, code) = self.run(command);
+        self.write(&screen(arguments, &left_on_terminal(&drawn), code));
+        drawn
+    }
+
+    /// Serves a program until it exits, and returns its output and its exit code.
+    fn run(&mut self, mut command: std::process::Command) -> (String, i32) {
         let path = self.directory.path().join("output");
         let output = File::create(&path).expect("created");
-        let mut command = fixture::spot();
-        command.args(arguments.split(' ')).current_dir(self.directory.path());
+        command.current_dir(self.directory.path());
         command.envs([("TZ", ZONE), ("COLUMNS", "100")]).stdin(Stdio::null());
         command.stderr(output.try_clone().expect("a second handle")).stdout(output);
 
@@ -151,8 +171,8 @@ impl Scene {
         self.serve();
         let code = program.join().expect("it has exited");
 
-        let output = fs::read_to_string(path).expect("UTF-8").replace("Using ./spot.yaml\n", "");
-        self.write(&screen(arguments, &output, code));
+        let output = fs::read_to_string(path).expect("UTF-8").replace("\r\n", "\n");
+        (output.replace("Using ./spot.yaml\n", ""), code)
     }
 
     /// Gives the service a command, and runs the story until it replies.
@@ -269,6 +289,22 @@ impl Scene {
 pub fn screen(arguments: &str, output: &str, code: i32) -> String {
     let exit = if code == 0 { String::new() } else { format!("(exit code {code})\n") };
     format!("$ spot {arguments}\n{output}{exit}")
+}
+
+/// The lines that a terminal shows once it has erased lines and moved up as `drawn` says.
+fn left_on_terminal(drawn: &str) -> String {
+    let mut left = String::new();
+    for (index, part) in drawn.replace('\r', "").split("\x1b[").enumerate() {
+        let (code, text) = part.split_at(usize::from(index > 0));
+        match code {
+            "" => {}
+            "K" => left.truncate(left.rfind('\n').map_or(0, |end| end + 1)),
+            "A" => assert_eq!(left.pop(), Some('\n'), "a line is left behind: {drawn:?}"),
+            _ => panic!("an unknown escape sequence: {drawn:?}"),
+        }
+        left += text;
+    }
+    left
 }
 
 /// Compares `text` with `tests/screens/NAME.txt`, or rewrites that with `SNAPSHOTS=overwrite`.

@@ -164,6 +164,7 @@ fn add_command(published: &mut Published, state: CommandState, start: Timestamp)
         until: Some(start + SOON),
         hold: None,
         undoable: false,
+        step: None,
     });
 }
 

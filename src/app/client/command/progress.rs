@@ -1,19 +1,19 @@
 //! Prints how far commands have come.
 
-use std::io::{IsTerminal, Write};
-
 use jiff::Timestamp;
 use spot_planner::status::{CommandView, CommandWant, EntryView, GuestNames, Status};
 use spot_remote::control::CommandTracker;
 
 use super::replies::{print_on, print_refusal};
-use crate::terminal::{Exit, output};
+use super::status_lines::StatusLines;
+use crate::terminal::{Exit, output, questions};
 
-/// Prints the progress: new lines, and on a terminal one more line that is overwritten.
+/// Prints results, waits and failures. A terminal shows the steps below them, in lines that are
+/// overwritten; any other output gets each step once.
 pub struct ProgressPrinter {
     progress: CommandTracker,
-    terminal: bool,
-    status_line_shown: bool,
+    /// `None` without a terminal.
+    status_lines: Option<StatusLines>,
     /// Whether to print how to undo a command that the service carries on with.
     pub offers_undo: bool,
     names: GuestNames,
@@ -23,11 +23,14 @@ pub struct ProgressPrinter {
 
 impl ProgressPrinter {
     pub fn new(follow: Vec<String>) -> ProgressPrinter {
-        let terminal = std::io::stderr().is_terminal() && output::terminal();
+        let (progress, status_lines) = if output::terminal() && questions::can_redraw() {
+            (CommandTracker::without_steps(follow), Some(StatusLines::default()))
+        } else {
+            (CommandTracker::new(follow), None)
+        };
         ProgressPrinter {
-            progress: CommandTracker::new(follow),
-            terminal,
-            status_line_shown: false,
+            progress,
+            status_lines,
             offers_undo: true,
             names: GuestNames::new(),
             held_lines: Vec::new(),
@@ -65,13 +68,8 @@ impl ProgressPrinter {
         self.print(status.at, &lines)?;
 
         let console = self.console(status.at);
-        self.clear();
-        let Some(unfulfilled) = self.progress.unfulfilled() else {
-            if self.terminal {
-                self.draw_status_line(&console, status.at);
-            }
-            return Ok(None);
-        };
+        self.draw_status_lines(&console, status.at);
+        let Some(unfulfilled) = self.progress.unfulfilled() else { return Ok(None) };
 
         for command in &unfulfilled {
             let why = console.localised(&output::escaped(&command.sentence));
@@ -85,15 +83,16 @@ impl ProgressPrinter {
         Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
     }
 
-    fn draw_status_line(&mut self, console: &output::Console, at: Timestamp) {
-        let line = console.localised(&output::escaped(&self.progress.status_line(at)));
-        // The line is cut to the terminal's width, because a wrapped line cannot be overwritten.
-        let line: String = line.chars().take(console.width - 1).collect();
-
-        let mut err = std::io::stderr();
-        let _ = write!(err, "\r\x1b[K{line}");
-        let _ = err.flush();
-        self.status_line_shown = true;
+    /// Shows a line for each host that a command is still at work on, and so none at the end.
+    fn draw_status_lines(&mut self, console: &output::Console, at: Timestamp) {
+        let Some(status_lines) = &mut self.status_lines else { return };
+        let lines: Vec<_> = self
+            .progress
+            .status_lines(at)
+            .iter()
+            .map(|line| output::escaped(&console.localised(line)))
+            .collect();
+        status_lines.show(&lines);
     }
 
     /// The followed commands, as the service last showed them.
@@ -129,12 +128,10 @@ impl ProgressPrinter {
         output::remark(&format!("The service continues to work on it; see spot status.{undo}"));
     }
 
-    /// Removes the overwritten line.
+    /// Removes the overwritten lines, until the next status.
     pub fn clear(&mut self) {
-        if std::mem::take(&mut self.status_line_shown) {
-            let mut err = std::io::stderr();
-            let _ = write!(err, "\r\x1b[K");
-            let _ = err.flush();
+        if let Some(status_lines) = &mut self.status_lines {
+            status_lines.clear();
         }
     }
 }

@@ -84,7 +84,7 @@ impl TurnSnapshot<'_> {
         }
 
         let step = phrase!(COMMANDS, "step/guests", host);
-        Some(test.clone().with_state(self.now, CommandState::UnderWay, step))
+        Some(test.clone().at_step(self.now, step, ""))
     }
 
     /// Whether this is the start of a guest that has failed or is overdue, and for which nothing is

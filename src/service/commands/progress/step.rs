@@ -9,7 +9,7 @@ use spot_model::operation::InFlight;
 use spot_model::request::Request;
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
 use spot_planner::reasons::{GuestScope, readiness, sender};
-use spot_planner::status::{CommandView, CommandWant};
+use spot_planner::status::{CommandState, CommandView, CommandWant};
 
 use super::TurnSnapshot;
 
@@ -20,19 +20,60 @@ const STOP_TAKES: Duration = Duration::from_secs(30);
 /// How fast a slow disk writes the memory of a guest that hibernates.
 const HIBERNATION_BYTES_A_SECOND: u64 = 100 << 20;
 
+/// What is being done for a command, and until when.
+pub(super) struct Step {
+    words: String,
+    /// What follows the words, such as `, until about 19:01`.
+    times: String,
+    pace: Pace,
+}
+
+#[derive(Clone, Copy)]
+enum Pace {
+    Usual,
+    /// The step is late or has met a failure, so its sentence is worth keeping on the screen.
+    Delayed,
+}
+
+impl Step {
+    fn usual(words: String) -> Step {
+        Step { words, times: String::new(), pace: Pace::Usual }
+    }
+
+    fn delayed(words: String) -> Step {
+        Step { words, times: String::new(), pace: Pace::Delayed }
+    }
+
+    fn followed_by(self, times: &str) -> Step {
+        Step { times: self.times + times, ..self }
+    }
+
+    fn late(self) -> Step {
+        Step { pace: Pace::Delayed, ..self }
+    }
+
+    /// `command` at this step.
+    pub(super) fn applied_to(self, command: CommandView, now: Timestamp) -> CommandView {
+        let Step { words, times, pace } = self;
+        match pace {
+            Pace::Usual => command.at_step(now, words, &times),
+            Pace::Delayed => command.with_state(now, CommandState::UnderWay, words + &times),
+        }
+    }
+}
+
 impl TurnSnapshot<'_> {
-    /// What is being done for a command, and until when.
-    pub(super) fn step(&self, command: &CommandView, announced_end: &mut Timestamp) -> String {
+    pub(super) fn step(&self, command: &CommandView, announced_end: &mut Timestamp) -> Step {
         let host = &command.host;
         if let Some(run) = &self.ledger.host(host).hooks.running {
-            return format!("hook {} of {host} runs", run.hook);
+            return Step::usual(format!("hook {} of {host} runs", run.hook));
         }
 
         let not_ready = match readiness::delay(self.seen, self.ledger, host) {
-            Some(delay) => delay.sentence,
-            None => format!("{host} is on, and not ready yet"),
+            Some(delay) => Step::delayed(delay.sentence),
+            None => Step::usual(format!("{host} is on, and not ready yet")),
         };
-        let step = match self.plan.state(host) {
+        let words = match self.plan.state(host) {
             HostState::On | HostState::Waking(WakeStage::Settling)
                 if command.want == CommandWant::Up =>
             {
@@ -42,11 +83,13 @@ impl TurnSnapshot<'_> {
                     phrase!(COMMANDS, "step/alone", host)
                 }
             }
-            HostState::Waking(WakeStage::Settling) => not_ready,
+            HostState::Waking(WakeStage::Settling) => {
+                return self.with_end(command, not_ready, announced_end);
+            }
             HostState::On
                 if command.want == CommandWant::TestWake && self.has_booted_since(command) =>
             {
-                not_ready
+                return self.with_end(command, not_ready, announced_end);
             }
             HostState::On | HostState::ShuttingDown(PowerOffStage::Confirming)
                 if command.want == CommandWant::Drain && !self.runs_guests(host) =>
@@ -70,12 +113,12 @@ impl TurnSnapshot<'_> {
                 return self.waking(host);
             }
             HostState::Waking(WakeStage::Booting) => return self.with_end_of_wake(host, not_ready),
-            HostState::Lost => return phrase!(COMMANDS, "missing", host),
+            HostState::Lost => return Step::delayed(phrase!(COMMANDS, "missing", host)),
             HostState::Unknown if self.ledger.waking(host).is_some() => return self.waking(host),
-            HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
+            HostState::Unknown => return Step::delayed(phrase!(COMMANDS, "step/unseen", host)),
         };
 
-        self.with_end(command, step, announced_end)
+        self.with_end(command, Step::usual(words), announced_end)
     }
 
     /// Whether any reason of `host` starts guests there. `spot up --alone` starts none.
@@ -86,14 +129,9 @@ impl TurnSnapshot<'_> {
     }
 
     /// A step with the time at which it is expected to end. The time that was announced before is
-    /// kept while the new estimate is within a minute of it, so that the command line does not
-    /// print the same step again. A step that takes only seconds has no time.
-    fn with_end(
-        &self,
-        command: &CommandView,
-        step: String,
-        announced_end: &mut Timestamp,
-    ) -> String {
+    /// kept while the new estimate is within a minute of it, so that it does not jump to and fro.
+    /// A step that takes only seconds has no time.
+    fn with_end(&self, command: &CommandView, step: Step, announced_end: &mut Timestamp) -> Step {
         let ends = self.requests(&command.host).filter_map(|in_flight| self.end_of(in_flight));
         let Some(end) = ends.max().map(minute) else { return step };
         if *announced_end < minute(self.now)
@@ -103,26 +141,27 @@ impl TurnSnapshot<'_> {
         }
 
         if *announced_end < minute(self.now) {
-            format!("{step}; that takes longer than usual")
+            step.followed_by("; that takes longer than usual").late()
         } else if *announced_end <= command.since {
             step
         } else {
-            format!("{step}, until about {announced_end}")
+            step.followed_by(&format!(", until about {announced_end}"))
         }
     }
 
-    fn waking(&self, host: &HostName) -> String {
+    fn waking(&self, host: &HostName) -> Step {
         let wake = self.ledger.waking(host);
         if let Some(failure) = wake.and_then(|wake| sender::failed_send(host, wake)) {
-            return format!("{}; spot keeps trying", failure.sentence);
+            return Step::delayed(format!("{}; spot keeps trying", failure.sentence));
         }
 
         let mut step = match wake.and_then(|wake| wake.partial_failure.as_ref()) {
-            Some(why) => format!("waking {host} ({why})"),
-            None => format!("waking {host}"),
+            Some(why) => Step::delayed(format!("waking {host} ({why})")),
+            None => Step::usual(format!("waking {host}")),
         };
         if let Some(seconds) = self.ledger.host(host).boot_seconds() {
-            step += &format!("; it usually takes {}", about(Duration::from_secs(seconds)));
+            let usual = about(Duration::from_secs(seconds));
+            step = step.followed_by(&format!("; it usually takes {usual}"));
         }
         self.with_end_of_wake(host, step)
     }
@@ -159,13 +198,16 @@ impl TurnSnapshot<'_> {
 
     /// A step of a wake, with the time at which it usually ends. Once that has passed, the time at
     /// which it is given up is shown instead.
-    fn with_end_of_wake(&self, host: &HostName, step: String) -> String {
+    fn with_end_of_wake(&self, host: &HostName, step: Step) -> Step {
         let view = self.hosts.iter().find(|view| view.name == *host);
         let Some(wake) = view.and_then(|view| view.wake.as_ref()) else { return step };
         let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
         match (usual.filter(|usual| self.now < *usual + SHOWN_PRECISION), wake.until) {
-            (Some(at), _) => format!("{step}, until about {at:.0}"),
-            (None, Some(at)) => format!("{step}; spot waits for it until {at:.0}"),
+            (Some(at), _) => step.followed_by(&format!(", until about {at:.0}")),
+            (None, Some(at)) => {
+                let step = step.followed_by(&format!("; spot waits for it until {at:.0}"));
+                if usual.is_some() { step.late() } else { step }
+            }
             (None, None) => step,
         }
     }

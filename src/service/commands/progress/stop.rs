@@ -35,13 +35,15 @@ impl TurnSnapshot<'_> {
                 .blocked
                 .iter()
                 .find(|block| block.guest == Some(guest) || block.code.blocks_all());
-            let sentence = match block {
+            return match block {
                 Some(block) if !is_requested => {
-                    format!("the shutdown has to wait: {}", block.sentence)
+                    let sentence = format!("the shutdown has to wait: {}", block.sentence);
+                    command.with_state(self.now, CommandState::UnderWay, sentence)
                 }
-                Some(_) | None => format!("guest {guest} is shutting down"),
+                Some(_) | None => {
+                    command.at_step(self.now, format!("guest {guest} is shutting down"), "")
+                }
             };
-            return command.with_state(self.now, CommandState::UnderWay, sentence);
         }
 
         let failure = record.failures.get(&AttemptKind::Guest);

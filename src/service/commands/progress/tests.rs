@@ -124,7 +124,7 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
     let turn =
         TurnSnapshot { policy: None, plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
 
-    let step = turn.step(&drain, &mut at(0));
+    let step = turn.step(&drain, &mut at(0)).applied_to(drain, at(0)).sentence;
     assert!(step.starts_with("spot checks that no guest is left on host3"), "{step}");
 }
 
