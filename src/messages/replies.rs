@@ -6,6 +6,12 @@ pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} will be on for {length}{end}{guests}", ""),
     ("up/covered", "{host} will be on anyway{end}{guests}; your request ends at {until}", ""),
+    (
+        "up/asked_earlier",
+        "{host} will be on anyway{end} because of your earlier request{guests}",
+        "",
+    ),
+    ("up/end_both", "to end both this and your earlier request: [spot release {host}]", ""),
     ("up/longer", "to keep {host} on for {length} more: [spot up {host} --until {end}{alone}]", ""),
     (
         "up/idle",

@@ -8,6 +8,7 @@ mod everyday;
 mod history;
 mod manual;
 mod pve_messages;
+mod requests;
 mod scene;
 mod terminal;
 mod time_off;

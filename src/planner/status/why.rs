@@ -7,9 +7,10 @@ use spot_messages::{ModeCode, ReasonCode, StateCode, Text, remedy_for_reason};
 use spot_model::HostName;
 
 use super::{
-    BlockView, BookingView, CarrierView, HostView, OperationView, Problem, Published, Status,
-    VERSION, WindowView, week,
+    BlockView, BookingView, CarrierView, HostView, LeaseView, NextSwitch, OperationView, Problem,
+    Published, ReasonView, Status, VERSION, WindowView, week,
 };
+use crate::ledger::Wants;
 
 /// `spot why HOST`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -96,6 +97,36 @@ impl Status {
         } else {
             "`spot quorum --advise` shows how the quorum could do without it".into()
         }
+    }
+}
+
+impl HostView {
+    /// Whether `reason` is a request of somebody who has asked for the same until later.
+    pub fn has_longer_request(&self, reason: &ReasonView) -> bool {
+        let requests = || self.leases.iter().filter(|lease| lease.wants == Wants::On);
+        let is_outlasted = |lease: &LeaseView| {
+            requests().any(|other| {
+                (&other.by, other.guest) == (&lease.by, lease.guest) && lease.until < other.until
+            })
+        };
+
+        // A reason does not say whose it is, so all requests with its end must be outlasted.
+        let mut with_its_end = requests().filter(|lease| lease.until == reason.until).peekable();
+        reason.code == ReasonCode::LeaseAwake
+            && with_its_end.peek().is_some()
+            && with_its_end.all(is_outlasted)
+    }
+
+    /// Whether it is off, and only its drain decides for how long. No window wakes a drained host, and
+    /// `spot undrain` also ends a `spot down`, so the end of that changes nothing.
+    pub fn is_off_until_undrained(&self) -> bool {
+        self.draining
+            && self.state == StateCode::Off
+            && self.next_switch == Some(NextSwitch::StaysOff)
+            && self
+                .reasons
+                .iter()
+                .all(|reason| matches!(reason.code, ReasonCode::Emptying | ReasonCode::LeaseRest))
     }
 }
 

@@ -12,7 +12,9 @@ use spot_planner::status::CommandWant;
 use spot_planner::status::week::time_words;
 use spot_policy::HostSettings;
 
-use super::instructions::{Term, describe_lease, describe_leases, describe_pause, still_applies};
+use super::instructions::{
+    Term, describe_lease, describe_leases, describe_pause, longest_requests, still_applies,
+};
 use super::progress::host_id;
 use super::times::TimeOff;
 use super::{Accepted, CommandContext, CommandReply, Requester};
@@ -82,7 +84,8 @@ impl CommandContext<'_> {
         // Nobody has asked for the time that a host gets when it is found running.
         let was_found =
             |lease: &Lease| matches!(lease.origin, LeaseOrigin::Found | LeaseOrigin::CameBack);
-        for lease in ended.iter().filter(|lease| !others.contains(lease) && !was_found(lease)) {
+        let named = longest_requests(&ended).into_iter();
+        for lease in named.filter(|lease| !others.contains(lease) && !was_found(lease)) {
             let lease = describe_lease(name, lease, by);
             accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }

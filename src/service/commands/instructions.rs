@@ -172,10 +172,25 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
     }
 }
 
+/// The leases that a reply names. Of one person's requests for the same thing, that is only the one
+/// that ends last.
+pub(super) fn longest_requests(leases: &[Lease]) -> Vec<&Lease> {
+    let end = |lease: &Lease| lease.until.unwrap_or(Timestamp::MAX);
+    let is_longest = |(index, lease): &(usize, &Lease)| {
+        let is_alike = |other: &Lease| {
+            other.origin.is_requested() && (&other.by, other.guest) == (&lease.by, lease.guest)
+        };
+        let mut others = leases.iter().enumerate().filter(|(_, other)| is_alike(other));
+        !lease.origin.is_requested()
+            || others.all(|(position, other)| (end(other), position) <= (end(lease), *index))
+    };
+    leases.iter().enumerate().filter(is_longest).map(|(_, lease)| lease).collect()
+}
+
 /// Several leases, joined by `and`. Those of manually started guests are named together.
 pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -> String {
     let (started, requested): (Vec<&Lease>, Vec<&Lease>) =
-        leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
+        longest_requests(leases).into_iter().partition(|lease| lease.origin == LeaseOrigin::Start);
     let mut descriptions: Vec<Text> =
         requested.into_iter().map(|lease| describe_lease(host, lease, reader)).collect();
 

@@ -13,7 +13,7 @@ use spot_policy::{HostSettings, LONGEST_LEASE, Policy};
 
 use super::instructions::until_phrase;
 use super::progress::up_id;
-use super::times::{TimeOff, TimeOn, extends_nothing};
+use super::times::{TimeOff, TimeOn, WithoutRequest, extends_nothing};
 use super::{Accepted, CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 /// During a power outage, a booking that begins within this time needs a confirmation, like a lease
@@ -242,7 +242,12 @@ impl CommandContext<'_> {
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
         if let Some(end) = later_end {
-            accepted.sentences.push(text!(REPLIES, "up/earlier", host = name, end));
+            let is_named = accepted.sentences.iter().any(|sentence| sentence.names_time(end));
+            accepted.sentences.push(if is_named {
+                text!(REPLIES, "up/end_both", host = name)
+            } else {
+                text!(REPLIES, "up/earlier", host = name, end)
+            });
         }
         accepted.sentences.extend(self.overridden_bookings(name, &lease));
         accepted.sentences.extend(self.pause_after_lease(name, until));
@@ -282,14 +287,19 @@ impl CommandContext<'_> {
             return accepted;
         }
 
-        let TimeOn { end, is_on_anyway } = self
+        let earlier_end = self.last_requested_end(name, &lease.by);
+        let TimeOn { end, without_request } = self
             .forecast
-            .and_then(|forecast| forecast.time_on(name, until))
+            .and_then(|forecast| forecast.time_on(name, until, earlier_end))
             .unwrap_or_else(|| TimeOn::until(until, false));
-        Accepted::saying(if is_on_anyway {
-            text!(REPLIES, "up/covered", host = name, end, guests, until)
-        } else {
-            text!(REPLIES, "up", host = name, length, end, guests)
+        Accepted::saying(match without_request {
+            WithoutRequest::OffSooner => text!(REPLIES, "up", host = name, length, end, guests),
+            WithoutRequest::OnAnyway => {
+                text!(REPLIES, "up/covered", host = name, end, guests, until)
+            }
+            WithoutRequest::OnAsAskedEarlier => {
+                text!(REPLIES, "up/asked_earlier", host = name, end, guests)
+            }
         })
     }
 

@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::ReasonCode;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::OnKind;
 use spot_planner::status::Published;
@@ -14,6 +15,9 @@ use spot_planner::status::week::{DAYS, HostHours, Outlook, forecast_end, time_wo
 /// A request that adds no more than this to a host's time on counts as adding nothing. That happens
 /// when a user repeats `--for 2h` to get two more hours.
 const NEGLIGIBLE_GAIN: Duration = Duration::from_mins(5);
+
+/// How a reply names the cause of a time on if that is a request of its reader.
+const EARLIER_REQUEST: &str = "your earlier request";
 
 /// The forecast after a command, and the state before it to compare with.
 pub(crate) struct CommandForecast<'a> {
@@ -27,8 +31,17 @@ pub(super) struct TimeOn {
     /// The words that follow the length of the request: `, until 18:00`. If the host is on anyway,
     /// they replace that length.
     pub end: String,
-    /// The host would be on for at least as long without the request.
-    pub is_on_anyway: bool,
+    pub without_request: WithoutRequest,
+}
+
+/// What a host would do without the request.
+#[derive(Clone, Copy)]
+pub(super) enum WithoutRequest {
+    OffSooner,
+    /// It would be on for at least as long.
+    OnAnyway,
+    /// The same, because its user has asked for that before.
+    OnAsAskedEarlier,
 }
 
 /// The first time off of a host after a `spot down`.
@@ -51,7 +64,7 @@ pub(super) struct Wake {
 impl TimeOn {
     pub(super) fn until(end: Timestamp, is_certain: bool) -> TimeOn {
         let end = format!(", until {}", time_words(end, is_certain));
-        TimeOn { end, is_on_anyway: false }
+        TimeOn { end, without_request: WithoutRequest::OffSooner }
     }
 }
 
@@ -61,8 +74,14 @@ impl<'a> CommandForecast<'a> {
         Some(CommandForecast { before, after, outlook: Outlook::of(after, DAYS)? })
     }
 
-    /// How long `host` is on after a request that ends at `until`.
-    pub(super) fn time_on(&self, host: &HostName, until: Timestamp) -> Option<TimeOn> {
+    /// How long `host` is on after a request that ends at `until`. The earlier requests of the same
+    /// user end at `earlier_end`.
+    pub(super) fn time_on(
+        &self,
+        host: &HostName,
+        until: Timestamp,
+        earlier_end: Option<Timestamp>,
+    ) -> Option<TimeOn> {
         if self.outlook.end() <= until {
             return Some(TimeOn::until(until, true));
         }
@@ -74,20 +93,44 @@ impl<'a> CommandForecast<'a> {
             return Some(TimeOn::until(until, off.is_certain()));
         }
 
+        let without_request =
+            if is_on_anyway { WithoutRequest::OnAnyway } else { WithoutRequest::OffSooner };
         if self.outlook.end() <= off.earliest {
-            let why = hours.cause_of_staying(until)?;
+            let why = self.cause_for_user(host, hours.cause_of_staying(until)?, earlier_end);
             let end = if is_on_anyway {
                 format!(" for the next {DAYS} days ({why})")
             } else {
                 format!(", and stays on after that ({why})")
             };
-            return Some(TimeOn { end, is_on_anyway });
+            return Some(TimeOn { end, without_request });
         }
 
-        let why = hours.cause_of_end(until, off.earliest)?;
+        let why = self.cause_for_user(host, hours.cause_of_end(until, off.earliest)?, earlier_end);
         let time = time_words(off.earliest, off.is_certain());
+        if is_on_anyway && why == EARLIER_REQUEST {
+            let without_request = WithoutRequest::OnAsAskedEarlier;
+            return Some(TimeOn { end: format!(" until {time}"), without_request });
+        }
+
         let stays = if is_on_anyway { "" } else { ", and stays on" };
-        Some(TimeOn { end: format!("{stays} until {time} ({why})"), is_on_anyway })
+        Some(TimeOn { end: format!("{stays} until {time} ({why})"), without_request })
+    }
+
+    /// `cause`, unless it is the user's own request that ends at `earlier_end`. The forecast is the
+    /// same for everybody, so it has that request under the user's name.
+    fn cause_for_user<'c>(
+        &self,
+        host: &HostName,
+        cause: &'c str,
+        earlier_end: Option<Timestamp>,
+    ) -> &'c str {
+        let views = self.after.status.hosts.iter().filter(|view| view.name == *host);
+        let is_own = views.flat_map(|view| &view.reasons).any(|reason| {
+            reason.code == ReasonCode::LeaseAwake
+                && reason.sentence == cause
+                && earlier_end.is_some_and(|end| reason.until == Some(end))
+        });
+        if is_own { EARLIER_REQUEST } else { cause }
     }
 
     /// When `host` would have gone off without a request that ends at `until`, if that request

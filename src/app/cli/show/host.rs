@@ -56,10 +56,17 @@ fn headline(console: &Console, why: &WhyView) -> String {
     let next = next_switch_sentence(console, host, &why.mode, "It").unwrap_or_default();
     let stays = match host.next_switch {
         Some(NextSwitch::StaysOn) => format!("No power-off is planned in the next {DAYS} days."),
+        Some(NextSwitch::StaysOff) if host.is_off_until_undrained() => {
+            format!("It stays {}.", off_until_undrained(host))
+        }
         Some(NextSwitch::StaysOff) => format!("No wake is planned in the next {DAYS} days."),
         _ => String::new(),
     };
     format!("{name} {present}{but}. {next}{stays}")
+}
+
+fn off_until_undrained(host: &HostView) -> String {
+    adapt_commands(&format!("off until `spot undrain {}`", escaped(host.name.as_str())))
 }
 
 /// `It will turn off at 00:30.`, with `subject` for the host; `None` if no time is known.
@@ -96,8 +103,10 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
     let host = &why.host;
     let mut lines = Vec::new();
     let opens = why.next_window.as_ref().map(|window| window.opens);
-    let own = host.reasons.iter().map(|shown| {
+    let named = host.reasons.iter().filter(|reason| !host.has_longer_request(reason));
+    let own = named.map(|shown| {
         let words = match opens {
+            _ if host.is_off_until_undrained() => console.localised(&escaped(&shown.sentence)),
             Some(opens) if is_instruction(shown) && shown.ends_for_boot_before(opens) => {
                 reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
             }
@@ -207,6 +216,8 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
         Some(obstacle) => vec![obstacle.remedy.clone()],
         // Whatever keeps it off is listed with its remedy, and ending a reason would not help.
         None if host.should_be_on() => Vec::new(),
+        // The headline has the command.
+        None if host.is_off_until_undrained() => Vec::new(),
         None => host.remedies(),
     };
 
@@ -295,6 +306,10 @@ pub(super) fn why_briefly(
     problems: &[&Problem],
 ) -> String {
     let first = host.relevant_reasons().next();
+    if let Some(drain) = first.filter(|_| host.is_off_until_undrained()) {
+        return format!("{}; {}", reason(console, host, drain), off_until_undrained(host));
+    }
+
     let brief = |shown: &ReasonView| match host.effect_of(shown) {
         Some(effect) => console.localised(&escaped(&effect)),
         // While a host is still on, the end of its time off would be taken for its power-off.
@@ -395,10 +410,11 @@ fn is_instruction(reason: &ReasonView) -> bool {
 }
 
 /// The instructions for a host that last until a person ends them, or that make it skip a window
-/// which has just opened or is about to.
+/// which has just opened or is about to. The row of a host that is off for its drain has the command.
 pub(super) fn instructions_to_end(host: &HostView) -> impl Iterator<Item = &ReasonView> {
     host.reasons
         .iter()
+        .filter(|_| !host.is_off_until_undrained())
         .filter(|reason| is_instruction(reason) && !host.is_overruled(reason))
         .filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
 }
