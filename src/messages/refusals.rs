@@ -69,7 +69,7 @@ pub const ROWS: &[Row] = &[
     (
         "no_address",
         "spot.yaml has no address for {host}, which PVE lists, so nothing is powered off",
-        "add {host} with its url under `hosts:` in spot.yaml",
+        "`spot setup` adds it; or add {host} with its url under `hosts:` in spot.yaml",
     ),
     (
         "one_at_a_time",

@@ -450,7 +450,9 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
         if doctor.policy.is_some_and(|policy| policy.host(name).is_none()) {
             results.warning(
                 format!("no policy names {name}, so spot leaves it alone"),
-                format!("add `{name}: {{ tier: … }}` under `hosts:` of a policy"),
+                format!(
+                    "`spot setup` adds it; or add `{name}: {{ tier: … }}` under `hosts:` of a policy"
+                ),
             );
         }
     }
@@ -491,7 +493,8 @@ async fn check_addresses(doctor: &DoctorContext<'_>, results: &mut CheckRecorder
         results.fault(
             format!("{name} has no address in spot.yaml, so nothing is powered off"),
             format!(
-                "add these lines under `hosts:` in spot.yaml, then systemctl reload spot:\n    \
+                "`spot setup` adds it; or add these lines under `hosts:` in spot.yaml, then \
+                 systemctl reload spot:\n    \
                  {name}:\n      url: \"https://{address}:8006\"\n      pins: [\"{pin}\"]"
             ),
         );

@@ -16,7 +16,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "no_url",
         "{host} is in the cluster and missing in spot.yaml, so nothing is powered off",
-        "add `{host}: { url: \"https://{address}:8006\" }` under `hosts:` of spot.yaml, with the `pins` that `spot doctor` shows, and reload spot",
+        "`spot setup` adds it; or add `{host}: { url: \"https://{address}:8006\" }` under `hosts:` of spot.yaml, with the `pins` that `spot doctor` shows, and reload spot",
     ),
     (
         "host_frozen",

@@ -92,7 +92,11 @@ fn doctor_reports_a_listed_fault_only_once() {
     });
     let _service = home.service();
     assert_eq!(home.json(&["status", "--json"])["problems"][0]["code"], "no_url");
+    let (_, status, _) = home.spot(&["status"]);
+    assert!(status.contains("setup` adds it"), "{status}");
     assert_eq!(checks_that_say(&home, "so nothing is powered off"), ["names"]);
+    let (_, doctor, _) = home.spot(&["doctor"]);
+    assert!(doctor.contains("setup` adds it"), "{doctor}");
 }
 
 #[test]

@@ -238,6 +238,7 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
         }
         _ => {}
     }
+    remedies.extend(how_to_add(status, host));
     remedies.retain(|remedy| !remedy.is_empty());
 
     let is_unneeded = host.reasons.iter().all(|reason| reason.code == ReasonCode::Nothing);
@@ -257,6 +258,14 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
         .map(|remedy| console.paragraph("  ", "    ", &console.text(remedy)))
         .collect();
     section(console, title, &lines)
+}
+
+/// How to add a host of the cluster that no policy names. If `spot.yaml` lacks it too, the block
+/// for that says the same.
+pub(super) fn how_to_add(status: &Status, host: &HostView) -> Option<Text> {
+    let is_left_out = status.policy.commit.is_some() && host.node.is_some() && host.tier.is_none();
+    let lacks_address = host.holds.iter().any(|block| block.code == BlockCode::NoUrl);
+    (is_left_out && !lacks_address).then(|| "`spot setup` adds it to the policy".into())
 }
 
 /// `first`, followed by the remedies that help only after it.

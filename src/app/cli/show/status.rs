@@ -9,7 +9,9 @@ use spot_planner::status::{
 };
 use spot_service::alerts::{refused_policy_sentence, unreached_policy_sentence};
 
-use super::host::{desired_suffix, instructions_to_end, is_before_boot, state, why_briefly};
+use super::host::{
+    desired_suffix, how_to_add, instructions_to_end, is_before_boot, state, why_briefly,
+};
 use super::sections::{blocks, bookings, in_progress, remedy_line, voters};
 use super::{DRY_RUN, savings, screen, section, styled_paragraph};
 use crate::terminal::hints::adapt_commands;
@@ -228,8 +230,9 @@ fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String
             .filter(|(forecast, _)| !status.reports_staying(forecast.guest))
             .map(|(_, remedy)| remedy.into())
             .collect();
-        let remedies =
-            block.map(|block| &block.remedy).into_iter().chain(of_commands).chain(&of_guests);
+        let to_add = how_to_add(status, host);
+        let of_block = block.map(|block| &block.remedy).into_iter();
+        let remedies = of_block.chain(of_commands).chain(&of_guests).chain(&to_add);
         for remedy in remedies.filter(|remedy| !remedy.is_empty()) {
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), console.text(remedy)]);
         }
