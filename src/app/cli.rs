@@ -12,6 +12,7 @@ mod completions;
 mod demo;
 mod down_all;
 mod edit;
+mod guesses;
 mod history;
 mod job;
 mod manual;
@@ -63,6 +64,9 @@ pub struct Cli {
     /// The configuration file in use: that of `--config`, or the one that was found.
     #[arg(skip)]
     pub(crate) config_path: ConfigPath,
+    /// The arguments as they were typed, for suggesting the command that was meant.
+    #[arg(skip)]
+    typed: Vec<OsString>,
     /// Answer yes to every question
     #[arg(long, short, global = true)]
     pub yes: bool,
@@ -457,10 +461,9 @@ impl Wait {
 const EXIT_ERROR: u8 = 2;
 
 pub fn main() -> ExitCode {
-    let mut cli = manual::grammar()
-        .try_get_matches_from(manual::normalise_args(std::env::args_os()))
-        .and_then(|matches| Cli::from_arg_matches(&matches))
-        .unwrap_or_else(|error| manual::with_visible_suggestions(error).exit());
+    let typed = manual::normalise_args(std::env::args_os());
+    let mut cli = read_arguments(&typed).unwrap_or_else(|error| error.exit());
+    cli.typed = typed;
 
     let named = cli.config.take();
     cli.config_path = match cli.command {
@@ -487,6 +490,18 @@ pub fn main() -> ExitCode {
             ExitCode::from(EXIT_ERROR)
         }
     }
+}
+
+fn read_arguments(typed: &[OsString]) -> Result<Cli, clap::Error> {
+    let read = |arguments: &[OsString]| {
+        Cli::from_arg_matches(&manual::grammar().try_get_matches_from(arguments)?)
+    };
+    read(typed).or_else(|error| {
+        // Only the service knows the hosts to list in place of `--all`.
+        guesses::without_all(typed)
+            .and_then(|arguments| read(&arguments).ok())
+            .ok_or_else(|| guesses::with_tip(manual::with_visible_suggestions(error), typed))
+    })
 }
 
 fn print_error(error: &anyhow::Error) {
@@ -604,6 +619,10 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
     }
     if needs_service_view(command) {
         service_view::adopt(service).await;
+    }
+
+    if let Some(exit) = guesses::refuse(&cli.typed, service, command).await? {
+        return Ok(exit);
     }
 
     run_cluster_command(cli, service, command).await

@@ -5,6 +5,7 @@
 
 mod alarms;
 mod everyday;
+mod guesses;
 mod history;
 mod manual;
 mod pve_messages;

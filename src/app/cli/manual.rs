@@ -297,9 +297,12 @@ const HOLIDAY_TIP: &str =
     "`spot down --all --from \"Fri 18:00\" --for 14d` keeps the hosts off for two weeks";
 const END_TIP: &str = "`--from` needs an end, as in `spot down HOST --from tomorrow --for 1d`";
 const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
+const PAUSE_TIP: &str = "`spot freeze HOST` leaves a host and its guests as they are; with `mode: dry-run` in spot.yaml, spot switches nothing by itself";
+const UNINSTALL_TIP: &str =
+    "run `spot up --all` first, and then see \"Removing\" on the page \"Installing\" of the manual";
 
 /// Words that are no command, each with a tip on where to find what the user may be looking for.
-const TIPS: [(&str, &str); 13] = [
+const TIPS: [(&str, &str); 15] = [
     ("schedule", SCHEDULE_TIP),
     ("set", SCHEDULE_TIP),
     ("hours", SCHEDULE_TIP),
@@ -313,6 +316,8 @@ const TIPS: [(&str, &str); 13] = [
     ("savings", SAVINGS_TIP),
     ("energy", SAVINGS_TIP),
     ("cost", SAVINGS_TIP),
+    ("pause", PAUSE_TIP),
+    ("uninstall", UNINSTALL_TIP),
 ];
 
 /// The form that works, for an option that is unknown or missing.
