@@ -30,6 +30,7 @@ mod up_drain;
 mod watch;
 mod week;
 mod why;
+mod without_rule;
 mod without_service;
 
 use std::ffi::OsString;

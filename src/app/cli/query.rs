@@ -276,6 +276,7 @@ impl OfflineState {
                 left_off: None,
                 asked,
                 rule: None,
+                rule_advice: None,
                 in_use: None,
                 needs: Vec::new(),
                 started_on_request: false,

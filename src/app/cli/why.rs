@@ -10,7 +10,7 @@ use spot_planner::status::{
     Problem, RunCode, Status,
 };
 
-use super::{narrow, show};
+use super::{narrow, show, without_rule};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{self, Console, escaped};
 use crate::terminal::{Exit, OutputArgs};
@@ -260,7 +260,7 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
     match &guest.rule {
         // Without an observation it is unknown which rule matches.
         None if status.quorate.is_none() => {}
-        None => lines.push("No guest rule of the policy matches it.".to_owned()),
+        None => lines.extend(without_rule::explain(console, status, guest)),
         Some(rule) => {
             if rule.pinned {
                 lines.push("Its rule pins it, so it is never moved.".to_owned());

@@ -5,7 +5,7 @@
 
 use spot_messages::{list, phrase};
 use spot_model::request::Migration;
-use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, VolumeKind};
+use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, Vmid, VolumeKind};
 use spot_policy::{LocalDisks, Policy, STOP_TAG};
 
 use super::blocked::{Blocked, PlanResult};
@@ -168,15 +168,18 @@ pub fn missing_rule_remedy(policy: &Policy, guest: Guest<'_>) -> Option<String> 
     if guest.rule.is_some() || !would_shutdown_help(guest) {
         return None;
     }
+    Some(tag_or_rule_for_shutdown(policy, guest.vmid))
+}
 
-    let vmid = guest.vmid;
+/// The tag that has a guest shut down with its host, or the rule if the policy knows no such tag.
+pub fn tag_or_rule_for_shutdown(policy: &Policy, vmid: Vmid) -> String {
     let step = if policy.has_stop_tag_rule() {
         format!("give it the tag `{STOP_TAG}` in PVE")
     } else {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, otherwise: shutdown }}");
         phrase!(CAUSES, "remedy/rule_new", rule)
     };
-    Some(format!("to have guest {vmid} shut down with its host, {step}"))
+    format!("to have guest {vmid} shut down with its host, {step}")
 }
 
 /// Gives the `obstacle` of a guest that keeps its host on the [`missing_rule_remedy`]. That replaces

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{codes, list};
 use spot_model::request::{Migration, Request};
-use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid};
+use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Tier, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
@@ -16,6 +16,7 @@ use crate::plan::{GuestUse, ImmobileGuest, Plan};
 use crate::reasons::GuestPhase;
 use crate::reasons::dependencies::Dependencies;
 use crate::reasons::facts::is_pbs;
+use crate::reasons::obstacle::tag_or_rule_for_shutdown;
 
 codes! {
     /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
@@ -53,6 +54,10 @@ pub struct GuestView {
     /// Where its rule places it; `null` without a rule or policy.
     #[serde(default)]
     pub rule: Option<GuestRuleView>,
+    /// For a guest without a rule on a host that may sleep: the tag or rule that has it shut down with
+    /// that host. Absent for a guest of the HA manager, which `spot` never shuts down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule_advice: Option<String>,
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
     #[serde(default)]
     pub in_use: Option<GuestUse>,
@@ -263,7 +268,7 @@ pub(super) fn guests(
             left_off,
             asked,
             in_use: plan.reports.in_use.get(&vmid).copied(),
-            ..GuestView::of(vmid, guest, record, matcher.as_ref())
+            ..GuestView::of(vmid, guest, record, policy.zip(matcher.as_ref()))
         });
     }
 
@@ -297,7 +302,8 @@ pub fn stopped_guests(
         .iter()
         .filter(|(vmid, guest)| !guest.template && !listed.contains(vmid))
         .map(|(vmid, guest)| {
-            let mut view = GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref());
+            let rules = policy.zip(matcher.as_ref());
+            let mut view = GuestView::of(*vmid, guest, ledger.guests.get(vmid), rules);
             if GuestPhase::of(*vmid, guest, ledger.guest(*vmid), seen).is_stopped() {
                 view.status = RunState::Stopped.word().into();
             }
@@ -375,10 +381,15 @@ impl GuestView {
         vmid: Vmid,
         guest: &ObservedGuest,
         record: Option<&GuestRecord>,
-        matcher: Option<&Matcher<'_>>,
+        rules: Option<(&Policy, &Matcher<'_>)>,
     ) -> GuestView {
         let traits = GuestTraits::of(vmid, guest).or_known_name(|| record?.name.as_deref());
-        let rule = matcher.and_then(|matcher| matcher.rule(&traits));
+        let rule = rules.and_then(|(_, matcher)| matcher.rule(&traits));
+        let rule_advice = rules.and_then(|(policy, _)| {
+            let may_sleep = policy.host(&guest.host)?.tier != Tier::Low;
+            (may_sleep && rule.is_none() && guest.ha.is_none())
+                .then(|| tag_or_rule_for_shutdown(policy, vmid))
+        });
 
         GuestView {
             vmid,
@@ -392,6 +403,7 @@ impl GuestView {
                 .is_some_and(|record| record.started_on_request && record.runs().is_some()),
             in_use: None,
             rule: rule.map(GuestRuleView::from),
+            rule_advice,
             needs: Vec::new(),
             is_backup_server: false,
             needed_by: Vec::new(),

@@ -29,6 +29,7 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         }),
         asked: None,
         rule: None,
+        rule_advice: None,
         in_use: None,
         needs: Vec::new(),
         started_on_request: false,
