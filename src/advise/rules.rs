@@ -4,6 +4,7 @@
 use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{GuestKind, Vmid};
+use spot_planner::reasons::idle_level::UseThresholds;
 use spot_policy::Match;
 
 use super::answers::{ChoiceKind, Mover};
@@ -11,7 +12,6 @@ use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::draft::{self, DraftEntry, single};
 use super::home::Home;
-use super::usage::UseLimits;
 
 /// A guest whose rule gets other keys.
 struct ChangedRule {
@@ -264,14 +264,13 @@ fn remove(keys: &mut Mapping, names: &[&str]) {
 /// What the history says about `in_use` of a guest, if anything.
 fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
     let usage = &home.uses[&vmid];
-    let UseLimits { percent, kilobytes_per_second } = usage.limits;
     if !home.has_history(vmid) || home.is_usually_stopped(vmid) {
         Some("wait".into())
     } else if usage.is_always_busy() {
         Some("ignore".into())
-    } else if usage.is_used_at_times() {
+    } else if let Some(UseThresholds { cpu_percent, kilobytes_per_second }) = usage.thresholds() {
         let keys = [
-            ("cpu", format!("{percent}%").into()),
+            ("cpu", format!("{cpu_percent}%").into()),
             ("traffic", format!("{kilobytes_per_second} kB/s").into()),
         ];
         Some(DraftEntry::new(String::new(), keys).keys.into())

@@ -2,13 +2,15 @@
 //!
 //! What counts as load is the service's judgement, by the thresholds of the guest's rule. If the
 //! rule has none, they are set well above the guest's idle level, and the proposal writes them into
-//! the rule. A guest that its owner starts for some hours is in use for as long as it runs.
+//! the rule. A guest that its owner starts for some hours is in use for as long as it runs, and so
+//! is one with a constant load above which no use shows.
 
 use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_planner::reasons::load::{Thresholds, USUAL_BYTES_PER_SECOND, USUAL_PERCENT};
+use spot_planner::reasons::idle_level::{IdleLevel, MeasuredLoad, UseThresholds};
+use spot_planner::reasons::load::Thresholds;
 use spot_pve::{GuestLoad, LoadSample, SampleState};
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
@@ -21,23 +23,11 @@ const SHORT_RUN: Duration = Duration::from_hours(24);
 const SELDOM_STOPPED: f64 = 0.25;
 /// A guest that is in use for this share of its history counts as always in use.
 const ALWAYS: f64 = 0.9;
-
-/// Load is use from this multiple of the guest's idle level …
-const ABOVE_IDLE: f64 = 4.0;
-/// … but the limit is capped at the service's default or at this multiple, whichever is higher.
-const JUST_ABOVE_IDLE: f64 = 1.5;
-/// No limit is lower than these. Music at 320 kbit/s takes 40 kB/s.
-const LOWEST_PERCENT: f64 = 5.0;
-const LOWEST_BYTES_PER_SECOND: f64 = 20_000.0;
+/// A guest that never runs for this long may be in use whenever its host is on, so its lowest load
+/// need not be that of idling.
+const LONGER_THAN_A_USE: Duration = Duration::from_hours(10);
 /// A backup may take this much longer than the longest one that PVE still lists.
 const BACKUP_SLACK: f64 = 1.25;
-
-/// From which load a guest is in use.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct UseLimits {
-    pub percent: u32,
-    pub kilobytes_per_second: u64,
-}
 
 /// How a guest usually runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -67,7 +57,10 @@ pub(super) struct GuestUse {
     pub half_hours: Vec<(Timestamp, bool)>,
     /// The length of the newest step.
     pub step: Duration,
-    pub limits: UseLimits,
+    /// What it draws while it is not in use.
+    idle: IdleLevel,
+    /// Whether its idle level counts as load, and no use shows above it.
+    has_constant_load: bool,
     /// The average while it was in use.
     pub load: GuestLoad,
     /// The average while it ran.
@@ -86,9 +79,17 @@ impl GuestUse {
         let first = samples.iter().position(|sample| sample.state != SampleState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
         let ShortRuns { started_for_use, last_was_short } = ShortRuns::of(samples);
-        let idle = IdleLoad::of(samples);
-        let limits = UseLimits::above(idle);
-        let loaded = used_steps(samples, idle, stated.unwrap_or(limits.thresholds()), jobs);
+        let idle = idle_level(samples);
+        let loaded = match stated.or(idle.thresholds().ok().map(Thresholds::from)) {
+            Some(thresholds) => used_steps(samples, idle, thresholds, jobs),
+            None => vec![false; samples.len()],
+        };
+
+        let shows_use = started_for_use.contains(&true) || loaded.contains(&true);
+        let idles_with_load = stated
+            .unwrap_or(Thresholds::USUAL)
+            .is_load(idle.cpu_percent / 100.0, idle.bytes_per_second);
+        let has_constant_load = idles_with_load && !shows_use;
 
         let mut half_hours = Vec::new();
         let mut loads = Vec::new();
@@ -96,7 +97,7 @@ impl GuestUse {
         for ((sample, started), loaded) in samples.iter().zip(started_for_use).zip(loaded) {
             let mut used = false;
             if let SampleState::Running { average, memory_bytes, .. } = sample.state {
-                used = started || loaded;
+                used = started || loaded || has_constant_load;
                 if used {
                     loads.push(average);
                 }
@@ -128,7 +129,12 @@ impl GuestUse {
         };
         let memory_bytes = mean(memory.into_iter()).map(|bytes| bytes as u64);
         let step = samples.last().map(length).unwrap_or_default();
-        GuestUse { runs, half_hours, step, limits, load, memory_bytes }
+        GuestUse { runs, half_hours, step, idle, has_constant_load, load, memory_bytes }
+    }
+
+    /// The thresholds that tell its use from its idling, if its history shows both.
+    pub fn thresholds(&self) -> Option<UseThresholds> {
+        self.idle.thresholds().ok().filter(|_| self.is_used_at_times())
     }
 
     /// How far its history reaches back.
@@ -142,7 +148,7 @@ impl GuestUse {
     }
 
     pub fn is_always_busy(&self) -> bool {
-        self.share() >= ALWAYS
+        self.has_constant_load || self.share() >= ALWAYS
     }
 
     /// Whether its history shows use at some hours, and none at others.
@@ -229,18 +235,10 @@ impl Metric {
         }
     }
 
-    /// The service's default for the value from which a guest is in use.
-    fn usual_limit(self) -> f64 {
+    fn of_idle(self, idle: IdleLevel) -> f64 {
         match self {
-            Metric::CpuPercent => USUAL_PERCENT as f64,
-            Metric::BytesPerSecond => USUAL_BYTES_PER_SECOND as f64,
-        }
-    }
-
-    fn lowest_limit(self) -> f64 {
-        match self {
-            Metric::CpuPercent => LOWEST_PERCENT,
-            Metric::BytesPerSecond => LOWEST_BYTES_PER_SECOND,
+            Metric::CpuPercent => idle.cpu_percent,
+            Metric::BytesPerSecond => idle.bytes_per_second,
         }
     }
 
@@ -254,59 +252,32 @@ impl Metric {
 }
 
 /// The load of a guest while it is not in use.
-#[derive(Clone, Copy)]
-struct IdleLoad {
-    cpu_percent: f64,
-    bytes_per_second: f64,
+fn idle_level(samples: &[LoadSample]) -> IdleLevel {
+    let runs: Vec<_> = samples.split(|sample| average_load(sample).is_none()).collect();
+    let has_idled =
+        runs.iter().any(|run| run.iter().map(length).sum::<Duration>() >= LONGER_THAN_A_USE);
+
+    let loads = runs
+        .into_iter()
+        .flat_map(whole_steps)
+        .filter_map(average_load)
+        .filter(|load| has_idled || !Thresholds::USUAL.is_load(load.cpu, load.bytes_per_second))
+        .map(|load| MeasuredLoad { cpu_share: load.cpu, bytes_per_second: load.bytes_per_second });
+    IdleLevel::of(loads).unwrap_or_default()
 }
 
-impl IdleLoad {
-    fn of(samples: &[LoadSample]) -> IdleLoad {
-        IdleLoad {
-            cpu_percent: idle_level(samples, Metric::CpuPercent),
-            bytes_per_second: idle_level(samples, Metric::BytesPerSecond),
-        }
-    }
-
-    fn get(self, metric: Metric) -> f64 {
-        match metric {
-            Metric::CpuPercent => self.cpu_percent,
-            Metric::BytesPerSecond => self.bytes_per_second,
-        }
+/// A run without its first and last step, whose averages may include time in which it was stopped.
+fn whole_steps(run: &[LoadSample]) -> &[LoadSample] {
+    match run {
+        [_, between @ .., _] if !between.is_empty() => between,
+        short => short,
     }
 }
 
-/// The lower quartile of the values that are below the usual limit.
-fn idle_level(samples: &[LoadSample], metric: Metric) -> f64 {
-    let mut low: Vec<_> = samples
-        .iter()
-        .filter_map(|sample| match sample.state {
-            SampleState::Running { average, .. } => Some(metric.of(average)),
-            SampleState::Unknown | SampleState::Stopped => None,
-        })
-        .filter(|value| *value < metric.usual_limit())
-        .collect();
-    low.sort_by(f64::total_cmp);
-    low.get(low.len() / 4).copied().unwrap_or_default()
-}
-
-impl UseLimits {
-    fn above(idle: IdleLoad) -> UseLimits {
-        let limit = |metric: Metric| {
-            let highest = metric.usual_limit().max(idle.get(metric) * JUST_ABOVE_IDLE);
-            (idle.get(metric) * ABOVE_IDLE).clamp(metric.lowest_limit(), highest)
-        };
-        UseLimits {
-            percent: limit(Metric::CpuPercent).round() as u32,
-            kilobytes_per_second: (limit(Metric::BytesPerSecond) / 10_000.0).round() as u64 * 10,
-        }
-    }
-
-    fn thresholds(self) -> Thresholds {
-        Thresholds {
-            cpu_percent: Some(self.percent),
-            bytes_per_second: Some(self.kilobytes_per_second * 1_000),
-        }
+fn average_load(sample: &LoadSample) -> Option<GuestLoad> {
+    match sample.state {
+        SampleState::Running { average, .. } => Some(average),
+        SampleState::Unknown | SampleState::Stopped => None,
     }
 }
 
@@ -323,7 +294,7 @@ enum StepLoad {
 /// it from a use.
 fn used_steps(
     samples: &[LoadSample],
-    idle: IdleLoad,
+    idle: IdleLevel,
     thresholds: Thresholds,
     jobs: &[Range<Timestamp>],
 ) -> Vec<bool> {
@@ -345,7 +316,7 @@ fn used_steps(
 /// The least share of a step for which the guest was busy; `None` if that is too short for a use.
 /// PVE keeps only the average and the busiest minute, so this is the share for which the load of
 /// that minute must have lasted to give that average.
-fn busy_share(sample: &LoadSample, idle: IdleLoad, thresholds: Thresholds) -> Option<f64> {
+fn busy_share(sample: &LoadSample, idle: IdleLevel, thresholds: Thresholds) -> Option<f64> {
     let SampleState::Running { average, peak, .. } = sample.state else { return None };
     let step = length(sample);
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
@@ -355,7 +326,7 @@ fn busy_share(sample: &LoadSample, idle: IdleLoad, thresholds: Thresholds) -> Op
         .filter_map(|metric| {
             let average = metric.of(average);
             let peak = metric.of(peak);
-            let share = (average - idle.get(metric)) / (peak - idle.get(metric));
+            let share = (average - metric.of_idle(idle)) / (peak - metric.of_idle(idle));
             let lasts = metric.is_load(thresholds, peak) && share >= shortest;
             // One very busy minute hides how long the rest of a high load has lasted.
             let is_high =
@@ -378,7 +349,8 @@ mod tests {
     use super::*;
 
     /// One half hour for each character: no data, stopped, idle, a spike of a minute, ten busy
-    /// minutes, busy, music, and a download without load on the processors.
+    /// minutes, busy, music, an empty game server, full processors, and a download without load on
+    /// the processors.
     fn history(text: &str) -> Vec<LoadSample> {
         let load = |cpu, bytes_per_second| GuestLoad { cpu, bytes_per_second };
         let running = |average, peak| SampleState::Running { average, peak, memory_bytes: None };
@@ -391,6 +363,8 @@ mod tests {
                 't' => running(load(0.07, 100.0), load(0.2, 900.0)),
                 '#' => running(load(0.4, 100.0), load(0.9, 900.0)),
                 'm' => running(load(0.01, 4e4), load(0.02, 6e4)),
+                'g' => running(load(0.18, 12e3), load(0.21, 15e3)),
+                'F' => running(load(0.98, 100.0), load(1.0, 900.0)),
                 _ => running(load(0.01, 3e6), load(0.02, 5e6)),
             };
             let from = Timestamp::UNIX_EPOCH + HALF_HOUR * at;
@@ -415,8 +389,37 @@ mod tests {
     #[test]
     fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
         assert_eq!(judged("...mm...", Running).0, "---##---");
-        let limits = GuestUse::of(&history("...mm..."), Running, None, &[]).limits;
-        assert_eq!(limits, UseLimits { percent: 5, kilobytes_per_second: 20 });
+        assert_eq!(thresholds("...mm..."), Some((5, 20)));
+    }
+
+    fn thresholds(text: &str) -> Option<(u32, u64)> {
+        let found = GuestUse::of(&history(text), Running, None, &[]).thresholds()?;
+        Some((found.cpu_percent, found.kilobytes_per_second))
+    }
+
+    #[test]
+    fn a_use_shows_above_an_idle_level_that_is_higher_than_the_usual_threshold() {
+        let day = format!("{}####gggg", "g".repeat(40));
+        assert_eq!(judged(&day, Running).0, day.replace('g', "-"));
+        assert_eq!(thresholds(&day), Some((27, 50)));
+    }
+
+    #[test]
+    fn a_constant_load_without_visible_uses_is_always_busy() {
+        for sign in ["g", "F", "n"] {
+            let with_a_night_off = format!("{0}{1}{0}", sign.repeat(36), " ".repeat(12));
+            for text in [sign.repeat(48), with_a_night_off] {
+                let found = GuestUse::of(&history(&text), Running, None, &[]);
+                assert!(found.is_always_busy() && found.thresholds().is_none(), "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_load_of_a_guest_whose_host_is_on_only_for_its_use_is_no_idle_level() {
+        let evenings = format!("######{}", " ".repeat(42)).repeat(3);
+        assert_eq!(judged(&evenings, OffWithHost).0, evenings.replace(' ', "-"));
+        assert_eq!(thresholds(&evenings), Some((5, 20)));
     }
 
     #[test]
