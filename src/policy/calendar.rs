@@ -131,18 +131,15 @@ impl Except {
 
 impl Window {
     pub fn new(spec: WindowSpec<'_>) -> Result<Window, WindowError> {
-        let cron = |text: &str, part| {
-            text.parse::<Crontab>().map_err(|CronError { message, help }| WindowError {
-                part,
-                message,
-                help,
-            })
-        };
+        let error_in =
+            |part| move |CronError { message, help }| WindowError { part, message, help };
 
-        let from = cron(spec.from, WindowPart::From)?;
+        let from = Crontab::start_of_window(spec.from).map_err(error_in(WindowPart::From))?;
         let close = match spec.until {
             Until::For(length) => Close::lasting(length, &from)?,
-            Until::To(text) => Close::To(cron(text, WindowPart::To)?),
+            Until::To(text) => {
+                Close::To(Crontab::end_of_window(text).map_err(error_in(WindowPart::To))?)
+            }
         };
 
         let window = Window { from, close, except: spec.except, zone: spec.zone, needs: None };

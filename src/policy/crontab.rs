@@ -7,7 +7,8 @@
 //! date and ignores time zones, so clock changes cannot affect it.
 //!
 //! Beyond crontab, `Sat#1` is the first Saturday of a month, and a date is a set of one time. A
-//! calendar event of PVE with a time of day, such as `mon..fri 07:30`, is translated.
+//! calendar event of PVE with a time of day, such as `mon..fri 07:30`, is translated. The end of
+//! a window may also be `24:00`.
 
 mod date;
 mod nth;
@@ -22,6 +23,7 @@ use jiff::civil::{Date, DateTime, Time};
 use self::nth::Nth;
 pub(crate) use self::words::clock;
 use super::dialects;
+use super::scalars::is_end_of_day;
 
 /// The civil times that a cron expression matches. Expressions that match the same times are equal.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +38,8 @@ pub struct Crontab {
     nth: Nth,
     /// Set only if the expression is a date.
     year: Option<i16>,
+    /// Written with `24:00`: it matches the midnight after each of its days.
+    ends_day: bool,
 }
 
 /// Why an expression was rejected, and what to write instead.
@@ -75,6 +79,38 @@ impl FromStr for Crontab {
             })
         })
     }
+}
+
+impl Crontab {
+    /// Parses the start of a window. Only a date may have `24:00`, because `except` could not tell
+    /// to which day a recurring one belongs.
+    pub fn start_of_window(text: &str) -> Result<Crontab, CronError> {
+        match days_before_end_of_day(text) {
+            Some(_) => {
+                fault("`24:00` can only end a window", "write `00:00`, with the following day")
+            }
+            None => text.parse(),
+        }
+    }
+
+    /// Parses the end of a window, whose time may also be `24:00`.
+    pub fn end_of_window(text: &str) -> Result<Crontab, CronError> {
+        let Some(days) = days_before_end_of_day(text) else { return text.parse() };
+
+        // A suggestion must not move the end to the beginning of the day.
+        let as_written = |said: String| said.replace("00:00`", "24:00`");
+        match format!("{days} 00:00").parse::<Crontab>() {
+            Ok(midnight) => Ok(Crontab { ends_day: true, ..midnight }),
+            Err(CronError { message, help }) => fault(as_written(message), as_written(help)),
+        }
+    }
+}
+
+/// `Sat,Sun` of `Sat,Sun 24:00`; `None` for any other time, and for a date.
+fn days_before_end_of_day(text: &str) -> Option<&str> {
+    let text = text.trim();
+    let (days, time) = text.rsplit_once(char::is_whitespace).unwrap_or(("", text));
+    (is_end_of_day(time) && date::read(text).is_none()).then_some(days)
 }
 
 /// Parses crontab's syntax only.
@@ -391,6 +427,7 @@ impl Crontab {
             weekdays: week & 0x7f | week >> 7,
             nth: Nth::default(),
             year: None,
+            ends_day: false,
         })
     }
 
@@ -404,6 +441,7 @@ impl Crontab {
             weekdays: 0x7f,
             nth: Nth::default(),
             year: Some(only.year()),
+            ends_day: false,
         }
     }
 
@@ -420,7 +458,9 @@ impl Crontab {
 
     /// Whether any time on `date` matches.
     pub fn names_day(&self, date: Date) -> bool {
-        let has = |set: u64, at: i8| set & 1 << at != 0;
+        let named = if self.ends_day { date.yesterday().ok() } else { Some(date) };
+        let Some(date) = named else { return false };
+
         has(self.months, date.month())
             && has(self.days, date.day())
             && self.year.is_none_or(|year| year == date.year())

@@ -46,6 +46,7 @@ pub(super) fn definitions() -> Value {
             "allOf": [{"$ref": "#/$defs/length"}, {"not": {"pattern": r"^[0a-z\s]*$"}}],
         },
         "cron": cron(),
+        "window_end": window_end(),
     })
 }
 
@@ -95,16 +96,6 @@ fn duration() -> String {
 
 /// Five fields, or six with the seconds first. At most one of the two day fields may be restricted.
 fn cron() -> Value {
-    let names = |full: &[&str]| {
-        let any_case = |letter: char| format!("[{}{letter}]", letter.to_ascii_uppercase());
-        let word = |name: &&str| {
-            let (short, rest) = name.split_at(SHORT);
-            let [short, rest] =
-                [short, rest].map(|part| part.chars().map(any_case).collect::<String>());
-            format!("{short}({rest})?")
-        };
-        full.iter().map(word).collect::<Vec<_>>().join("|")
-    };
     let months = names(&MONTHS);
     let weekdays = names(&WEEKDAYS);
 
@@ -125,15 +116,7 @@ fn cron() -> Value {
     let half = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9]){0,2}\s*[AaPp][Mm]";
     let once = format!(r"^\s*(19|2[0-9])[0-9]{{2}}-{DAY}(T|,? +)({clock}|{half})\s*$");
 
-    let days = format!(r"({weekdays})((-|\.\.)({weekdays})|#[1-5Ll])?");
-    let event_field = |number: &str| {
-        let part = format!(r"((\*|{number})(/[0-9]{{1,2}})?|({number})\.\.({number}))");
-        format!("{part}(,{part})*")
-    };
-    let event_month = event_field("0?[1-9]|1[0-2]");
-    let event_day = event_field("0?[1-9]|[12][0-9]|3[01]");
-    let date =
-        format!(r"{days}(,{days})*(\s+\*-{event_month}-\*)?|\*-({event_month}-)?{event_day}");
+    let date = event_days();
     let time = format!("{}:{}", event_field("[01]?[0-9]|2[0-3]"), event_field("[0-5]?[0-9]"));
     let half_to_the_minute = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9](:00)?)?\s*[AaPp][Mm]";
     let event = format!(r"^\s*(({date})\s+)?({time}(:00)?|{half_to_the_minute})\s*$");
@@ -154,6 +137,38 @@ fn cron() -> Value {
     })
 }
 
+/// What `to` takes: all that `from` does, and `24:00` in a calendar event.
+fn window_end() -> Value {
+    let end_of_day = format!(r"^\s*(({})\s+)?24:00(:00)?\s*$", event_days());
+    json!({"type": "string", "anyOf": [defined("cron"), {"pattern": end_of_day}]})
+}
+
+/// These names, in full or abbreviated, in any case.
+fn names(full: &[&str]) -> String {
+    let any_case = |letter: char| format!("[{}{letter}]", letter.to_ascii_uppercase());
+    let word = |name: &&str| {
+        let (short, rest) = name.split_at(SHORT);
+        let [short, rest] =
+            [short, rest].map(|part| part.chars().map(any_case).collect::<String>());
+        format!("{short}({rest})?")
+    };
+    full.iter().map(word).collect::<Vec<_>>().join("|")
+}
+
+/// What stands before the time in a calendar event: `Mon-Fri` or `*-*-1`.
+fn event_days() -> String {
+    let weekdays = names(&WEEKDAYS);
+    let days = format!(r"({weekdays})((-|\.\.)({weekdays})|#[1-5Ll])?");
+    let month = event_field("0?[1-9]|1[0-2]");
+    let day = event_field("0?[1-9]|[12][0-9]|3[01]");
+    format!(r"{days}(,{days})*(\s+\*-{month}-\*)?|\*-({month}-)?{day}")
+}
+
+fn event_field(number: &str) -> String {
+    let part = format!(r"((\*|{number})(/[0-9]{{1,2}})?|({number})\.\.({number}))");
+    format!("{part}(,{part})*")
+}
+
 /// Month and day.
 const DAY: &str = "((0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|(0[469]|11)-(0[1-9]|[12][0-9]|30)|\
                    02-(0[1-9]|[12][0-9]))";
@@ -168,6 +183,28 @@ pub(super) fn dates() -> String {
 mod tests {
     use super::*;
     use crate::crontab::Crontab;
+
+    #[test]
+    fn the_schema_and_the_parser_take_a_recurring_24_00_only_as_an_end() {
+        let validator = |name| {
+            jsonschema::draft202012::new(&with(defined(name), "$defs", definitions())).unwrap()
+        };
+        let (start, end) = (validator("cron"), validator("window_end"));
+        for (text, starts, ends) in [
+            ("24:00", false, true),
+            ("Sat,Sun 24:00", false, true),
+            ("*-*-1 24:00:00", false, true),
+            ("2026-12-31 24:00", true, true),
+            ("Sat 23:00", true, true),
+            ("24:01", false, false),
+            ("0 24 * * *", false, false),
+        ] {
+            let parsed = (Crontab::start_of_window(text), Crontab::end_of_window(text));
+            assert_eq!((parsed.0.is_ok(), parsed.1.is_ok()), (starts, ends), "{text}");
+            let value = json!(text);
+            assert_eq!((start.is_valid(&value), end.is_valid(&value)), (starts, ends), "{text}");
+        }
+    }
 
     #[test]
     fn the_schema_and_the_parser_agree_on_dates_and_places_in_a_month() {

@@ -41,6 +41,9 @@ const CRON: Notation<String> = Notation {
     },
 };
 
+/// The same, or `24:00` with or without days.
+const END: Notation<String> = Notation { schema: || defined("window_end"), read: CRON.read };
+
 /// The `#1` of an unquoted `0 9 * * Sat #1`, which YAML takes for a comment.
 fn place_in_comment<'f>(reader: &Reader<'f>, at: &Located<'_>) -> Option<&'f str> {
     let (value, rest) = reader.text().split_at_checked(at.node.span.end)?;
@@ -59,8 +62,9 @@ section! {
         /// How long it is open, in elapsed time: `10h`. If `to` is set too, the hosts are on for
         /// only this long between `from` and `to`.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;
-        /// When it closes: the first such time after it opened, or a date with its time.
-        "to" to: Option<String> = CRON, None;
+        /// When it closes: the first such time after it opened, or a date with its time. `24:00`
+        /// is the end of the named day.
+        "to" to: Option<String> = END, None;
     }
 }
 

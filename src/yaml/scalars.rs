@@ -51,9 +51,15 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
         && time_of_day(&normalised).is_some()
         && !second.contains(':')
     {
+        let help = match (first.parse::<u8>(), second.parse::<u8>()) {
+            (Ok(first), Ok(second)) => format!(
+                "if you mean a length, write `{first}h{second:02}m` or `{first}m{second:02}s`"
+            ),
+            _ => DURATION_FORM.to_owned(),
+        };
         return fault(
-            format!("`{short}` may be hours or minutes"),
-            format!("write `{first}h{second}m` or `{first}m{second}s`"),
+            format!("`{short}` looks like a time of day, but a length is expected"),
+            help,
         );
     }
     if normalised.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > MOST_DIGITS) {
@@ -132,6 +138,12 @@ pub fn time_of_day(text: &str) -> Option<Time> {
         None => hour,
     };
     Time::new(hour, minute, second, 0).ok()
+}
+
+/// Whether `text` is `24:00`, the midnight that ends a day. [`time_of_day`] cannot tell it from the
+/// one that begins it.
+pub fn is_end_of_day(text: &str) -> bool {
+    text.trim_start().starts_with("24") && time_of_day(text).is_some()
 }
 
 /// Parses a boolean in any of YAML's notations, for keys that expect one.
@@ -306,6 +318,15 @@ mod tests {
             "∞",
         ] {
             assert!(duration(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_time_of_day_is_told_that_a_length_is_expected() {
+        for (text, help) in [("03:00", "`3h00m` or `3m00s`"), ("3:30 am", "`4h30m`")] {
+            let error = duration(text).unwrap_err();
+            assert!(error.message.contains("time of day, but a length"), "{error:?}");
+            assert!(error.help.contains(help), "{error:?}");
         }
     }
 

@@ -65,6 +65,13 @@ fn standalone_and_hooks_have_limits() {
 }
 
 #[test]
+fn quiet_hours_from_00_00_to_24_00_last_all_day() {
+    let channel = "notices: [{ ntfy: 'https://x/y', quiet: { from: '00:00', to: '24:00' } }]\n";
+    let quiet = read(&smallest(channel)).unwrap().notices[0].quiet.unwrap();
+    assert_eq!((quiet.from, quiet.to), (jiff::civil::Time::MIN, jiff::civil::Time::MAX));
+}
+
+#[test]
 fn every_documented_key_is_valid() {
     let example =
         fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/spot.yaml")).unwrap();

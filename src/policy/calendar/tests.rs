@@ -48,6 +48,56 @@ fn agenda(window: &Window, from: &str, zone: &str, count: usize) -> String {
 }
 
 #[test]
+fn an_end_at_24_00_is_the_midnight_after_the_named_day() {
+    let zone = "Europe/Berlin";
+    for (from, to, same_as) in [
+        ("17:00", "24:00", "00:00"),
+        ("Sat,Sun 09:00", "Sat,Sun 24:00", "Sun,Mon 00:00"),
+        ("Fri 18:00", "sun 24:00:00", "Mon 00:00"),
+        ("*-*-20 08:00", "*-*-20 24:00", "*-*-21 00:00"),
+        ("*-12-31 08:00", "*-12-31 24:00", "*-1-1 00:00"),
+        ("Fri#L 08:00", "Fri#L 24:00", "00:00"),
+        ("2026-12-24 18:00", "24:00", "2026-12-25 00:00"),
+    ] {
+        let openings = |to| agenda(&window(from, to, zone), "2026-10-01T12:00", zone, 12);
+        assert_eq!(openings(to), openings(same_as), "{from} to {to}");
+    }
+}
+
+#[test]
+fn from_00_00_to_24_00_is_a_whole_day_also_when_the_clocks_change() {
+    let zone = "Europe/Berlin";
+    for to in ["24:00", "Sun 24:00"] {
+        let sundays = window("Sun 00:00", to, zone);
+        let next = |after| agenda(&sundays, after, zone, 1);
+        assert_eq!(next("2026-03-28T12:00"), "Sun 29 Mar 00:00+01 - Mon 30 Mar 00:00+02");
+        assert_eq!(next("2026-10-24T12:00"), "Sun 25 Oct 00:00+02 - Mon 26 Oct 00:00+01");
+    }
+
+    let weekends = window("Sat,Sun 00:00", "Sat,Sun 24:00", zone);
+    let weekend = agenda(&weekends, "2026-11-26T12:00", zone, 1);
+    assert_eq!(weekend, "Sat 28 Nov 00:00+01 - Mon 30 Nov 00:00+01");
+
+    let always = window("00:00", "24:00", zone);
+    assert!(!always.overlaps_itself() && !weekends.overlaps_itself());
+    assert_eq!(always.open_at(at("2026-10-25T23:30", zone)).map(|open| open.closes), Some(None));
+}
+
+#[test]
+fn a_mistake_with_24_00_gets_a_remedy_that_keeps_its_meaning() {
+    for (from, to, remedy) in [
+        ("24:00", "06:00", "`00:00`, with the following day"),
+        ("Sat 24:00", "2h", "`00:00`, with the following day"),
+        ("Mon-Fri 08:00", "Mo-Fr 24:00", "`Mon-Fri 24:00`"),
+        ("08:00", "24:30", "from 0 to 23"),
+    ] {
+        let error = Window::parse(from, to, "UTC").unwrap_err();
+        assert!(error.help.contains(remedy), "{from} to {to}: {error:?}");
+    }
+    assert!(Window::parse("2026-12-24 24:00", "2h", "UTC").is_ok());
+}
+
+#[test]
 fn office_hours_open_on_working_days() {
     let office = window("0 8 * * Mon-Fri", "10h", "Europe/Berlin");
     assert_eq!(

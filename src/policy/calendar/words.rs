@@ -22,12 +22,15 @@ impl Window {
                 Some(_) | None => format!("for {}", length(lasts.unsigned_abs())),
             },
             Close::To(to) => match opens.zip(to.only_time()) {
-                Some((opens, closes))
-                    if to.is_daily() || (to.has_days_of(&self.from) && opens < closes) =>
-                {
-                    format!("to {}", clock(closes))
+                Some((opens, closes)) => {
+                    let is_later_that_day = opens < closes || to.ends_day();
+                    if to.is_daily() || (to.has_days_of(&self.from) && is_later_that_day) {
+                        format!("to {}", to.times_in_words())
+                    } else {
+                        format!("to {}", to.in_words())
+                    }
                 }
-                Some(_) | None => format!("to {}", to.in_words()),
+                None => format!("to {}", to.in_words()),
             },
         };
         format!("{} {end}", self.from.in_words())

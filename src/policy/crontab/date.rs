@@ -1,10 +1,10 @@
 //! A date with its time in place of a cron expression: `2026-12-24 18:00`.
 
-use jiff::civil::{Date, DateTime, Time};
+use jiff::civil::{Date, DateTime};
 use spot_yaml::yaml::brief;
 
 use super::{CronError, fault};
-use crate::scalars::{time_of_day, written_otherwise};
+use crate::scalars::{is_end_of_day, time_of_day, written_otherwise};
 
 /// Any other year is a typing error.
 const YEARS: std::ops::RangeInclusive<i16> = 1900..=2999;
@@ -30,9 +30,7 @@ fn civil(text: &str, day: &str, time: &str) -> Result<DateTime, CronError> {
     };
 
     match time_of_day(time) {
-        Some(time_read) if time_read == Time::midnight() && time.starts_with("24") => {
-            Ok(date.tomorrow().expect("within the years").into())
-        }
+        Some(_) if is_end_of_day(time) => Ok(date.tomorrow().expect("within the years").into()),
         Some(time) => Ok(date.to_datetime(time)),
         None if time.is_empty() => fault(
             format!("`{date}` has no time of day"),

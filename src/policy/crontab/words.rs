@@ -21,6 +21,11 @@ impl Crontab {
         (self.times_in_day() == 1).then(|| self.first_in_day())
     }
 
+    /// Whether its time was written as `24:00`.
+    pub(crate) fn ends_day(&self) -> bool {
+        self.ends_day
+    }
+
     pub(crate) fn is_daily(&self) -> bool {
         self.year.is_none() && self.has_every_month() && self.days_within_month().is_empty()
     }
@@ -67,7 +72,10 @@ impl Crontab {
         days
     }
 
-    fn times_in_words(&self) -> String {
+    pub(crate) fn times_in_words(&self) -> String {
+        if self.ends_day {
+            return "24:00".to_owned();
+        }
         if self.times_in_day() <= LISTED_TIMES {
             return list(self.times().map(clock));
         }

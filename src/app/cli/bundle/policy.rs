@@ -118,7 +118,7 @@ fn shape_of_definition(name: &str) -> Option<Shape> {
         "policy" => Named(NameKind::Rule),
         "signal" => Named(NameKind::Signal),
         "way" => Named(NameKind::Way),
-        "cron" | "length" | "some_length" => Either(&[NumberOrBool, Schedule]),
+        "cron" | "window_end" | "length" | "some_length" => Either(&[NumberOrBool, Schedule]),
         "zone" => Zone,
         "condition" => Condition,
         _ => return None,

@@ -355,5 +355,5 @@ fn invented_name(kind: NameKind, number: usize) -> String {
 
 /// Whether `text` parses as a schedule or a duration. An address never does.
 pub fn is_schedule(text: &str) -> bool {
-    text.parse::<Crontab>().is_ok() || scalars::duration(text).is_ok()
+    Crontab::end_of_window(text).is_ok() || scalars::duration(text).is_ok()
 }

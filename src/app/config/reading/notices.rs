@@ -1,6 +1,7 @@
 //! The key `notices`: who is notified, how, of which events, and when not.
 
-use spot_policy::scalars::time_of_day;
+use jiff::civil::Time;
+use spot_policy::scalars::{is_end_of_day, time_of_day};
 use spot_pve::Secret;
 use spot_remote::notify::{
     AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
@@ -241,7 +242,10 @@ impl ConfigReader<'_> {
             return self.fault(at, why);
         };
         let from = self.value(from, FORM, time_of_day);
-        let to = self.value(to, FORM, time_of_day);
+        // As midnight, `24:00` would leave nothing of a whole day.
+        let end =
+            |text: &str| if is_end_of_day(text) { Some(Time::MAX) } else { time_of_day(text) };
+        let to = self.value(to, FORM, end);
         Some(QuietHours { from: from?, to: to? })
     }
 }
