@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_policy::scalars::{duration, time_of_day};
 
-use super::time::TypedTime;
+use super::time::{TypedTime, mistake_in};
 
 const FORMS: &str = "write a duration such as 1h or 2d, or a past time such as 18:00, yesterday, \
                      `Sat 09:00` or `2026-11-24 07:30`";
@@ -34,7 +34,7 @@ pub fn past(text: &str) -> Result<PastTime, String> {
     } else {
         TypedTime::read(text).map(PastTime::At)
     };
-    time.ok_or_else(|| FORMS.to_owned())
+    time.ok_or_else(|| mistake_in(text).unwrap_or_else(|| FORMS.to_owned()))
 }
 
 impl PastTime {

@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use jiff::civil::{Date, DateTime, Time, Weekday};
-use jiff::tz::TimeZone;
+use jiff::fmt::temporal::Pieces;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
 use jiff::{Timestamp, Zoned};
-use spot_policy::scalars::time_of_day;
+use spot_policy::scalars::{duration, is_end_of_day, time_of_day};
 
 const FORMS: &str = "write a time such as 18:00, a day and time such as `tomorrow 8:00`, \
                      `Sat 09:00` or `YYYY-MM-DD 07:30`, or a timestamp such as YYYY-MM-DDT06:30:00Z";
@@ -90,8 +91,18 @@ impl TypedTime {
         } else if let Some(typed) = TypedTime::with_day(text) {
             Some(typed)
         } else {
-            let civil: DateTime = text.parse().ok()?;
-            Some(TypedTime::DayAndTime(Day::Date(civil.date()), civil.time()))
+            TypedTime::in_iso_8601(text)
+        }
+    }
+
+    /// A date and time without an offset, which may have a zone in brackets.
+    fn in_iso_8601(text: &str) -> Option<TypedTime> {
+        let civil: DateTime = text.parse().ok()?;
+        let zone =
+            Pieces::parse(text).ok()?.to_time_zone_with(&TimeZoneDatabase::bundled()).ok()?;
+        match zone {
+            Some(zone) => zone.to_timestamp(civil).ok().map(TypedTime::Instant),
+            None => Some(TypedTime::DayAndTime(Day::Date(civil.date()), civil.time())),
         }
     }
 
@@ -104,7 +115,7 @@ impl TypedTime {
         }
 
         let time = time_of_day(&clock)?;
-        Some(if clock.starts_with("24") {
+        Some(if is_end_of_day(&clock) {
             TypedTime::EndOfDay(day)
         } else {
             TypedTime::DayAndTime(day, time)
@@ -179,6 +190,50 @@ fn date_with_full_year(word: &str) -> Option<Date> {
     if is_full { Date::strptime("%F", word).ok() } else { None }
 }
 
+/// What is wrong with a text that is no [`TypedTime`], if it was plainly meant as one.
+pub(super) fn mistake_in(text: &str) -> Option<String> {
+    let words: Vec<_> = text.split_whitespace().collect();
+    if let Some(missing) = words.iter().find_map(|word| missing_date(word)) {
+        return Some(missing);
+    }
+
+    if let [first, second, ..] = words[..]
+        && let (Some(Day::Next(named)), Some(Day::Date(date))) =
+            (Day::named(first), Day::named(second))
+        && date.weekday() != named
+    {
+        let real = date.weekday();
+        return Some(format!("{date} is a {real:?}, not a {named:?}; correct the day or the date"));
+    }
+
+    let pieces = Pieces::parse(text).ok()?;
+    pieces.to_time_zone_with(&TimeZoneDatabase::bundled()).is_err().then(|| {
+        "the time zone in brackets is not known; write an IANA name such as [Europe/Berlin]".into()
+    })
+}
+
+/// Why a word that begins like `2030-02-30` names no day of the calendar.
+fn missing_date(word: &str) -> Option<String> {
+    let mut numbers = word.split(['-', 'T', 't', ',', '[']);
+    let year: i16 = numbers.next().filter(|year| year.len() == 4)?.parse().ok()?;
+    let month: i8 = numbers.next()?.parse().ok()?;
+    let day: i8 = numbers.next()?.parse().ok()?;
+
+    match Date::new(year, month, 1) {
+        Ok(first) if (1..=first.days_in_month()).contains(&day) => None,
+        Ok(first) => Some(format!(
+            "{} has no day {day}; it ends on {}",
+            first.strftime("%B %Y"),
+            first.last_of_month()
+        )),
+        Err(_) => Some(format!("there is no month {month}; write a date as YYYY-MM-DD")),
+    }
+}
+
+fn why_unreadable(text: &str) -> String {
+    mistake_in(text).unwrap_or_else(|| FORMS.to_owned())
+}
+
 /// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
 fn with_clock_times(text: &str) -> String {
     text.split(' ')
@@ -196,7 +251,7 @@ fn with_clock_times(text: &str) -> String {
 /// Only the years 1970 to 8999: RFC 3339 has no years before 0, and 400 days ahead must still be
 /// possible.
 pub fn start(text: &str) -> Result<TypedTime, String> {
-    let start = TypedTime::read(text).ok_or(FORMS)?;
+    let start = TypedTime::read(text).ok_or_else(|| why_unreadable(text))?;
     match start.within(&TimeZone::UTC).filter(spot_model::outside_time::is_plausible) {
         Some(_) => Ok(start),
         None => Err("write a timestamp between the years 1970 and 8999".into()),
@@ -213,7 +268,17 @@ pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
 /// `now` may be the later beginning of a lease; `tomorrow` still counts from `today`.
 fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
     let is_beginning = flag == "from";
-    let unreadable = || format!("--{flag} {text}: {FORMS}");
+    let unreadable = || {
+        let why = match duration(text) {
+            Ok(length) if length.is_zero() => why_unreadable(text),
+            Ok(_) if is_beginning => format!("that is a length, not a time; {FORMS}"),
+            Ok(_) => {
+                format!("that is a length, not a time; write `--for {}`", text.replace(' ', ""))
+            }
+            Err(_) => why_unreadable(text),
+        };
+        format!("--{flag} {text}: {why}")
+    };
     if ["tonight", "evening", "this evening"].contains(&text.trim().to_lowercase().as_str()) {
         let example =
             if is_beginning { "`--from 18:00`" } else { "`--until 23:00` or `--until midnight`" };
@@ -225,9 +290,11 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
     if is_beginning && (is_today || typed == TypedTime::Now) {
         return Ok(now.timestamp());
     }
-    // `--until Sat` may mean either end of that day.
     if !is_beginning && typed.is_relative_day() {
-        return Err(unreadable());
+        return Err(format!(
+            "--{flag} {text}: that may be the start or the end of the day; add a time, as in \
+             `{text} 18:00`, or `{text} 24:00` for its end"
+        ));
     }
 
     let after = if is_beginning { now.saturating_sub(PRESENT_MINUTE) } else { now.clone() };
@@ -250,7 +317,7 @@ pub fn booking(
     now: &Zoned,
     beginnings: &[Timestamp],
 ) -> Result<Option<Timestamp>, String> {
-    let unreadable = || format!("--from {text}: {FORMS}");
+    let unreadable = || format!("--from {text}: {}", why_unreadable(text));
     let typed = TypedTime::read(text).ok_or_else(unreadable)?;
     if typed == TypedTime::Now {
         return Ok(None);
@@ -320,6 +387,9 @@ mod tests {
             ("Mon 17:00", "2026-11-30T16:00:00Z"),
             ("2026-12-01", "2026-11-30T23:00:00Z"),
             ("2026-11-24T06:30:00Z", "2026-11-24T06:30:00Z"),
+            ("2026-11-24T06:30[America/New_York]", "2026-11-24T11:30:00Z"),
+            ("2026-11-24 06:30[UTC]", "2026-11-24T06:30:00Z"),
+            ("2026-11-24T06:30+09:00[Asia/Tokyo]", "2026-11-23T21:30:00Z"),
         ] {
             assert_eq!(time_on("until", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
         }
@@ -334,6 +404,26 @@ mod tests {
         let begins: Zoned = "2026-11-24T08:00:00+01:00[Europe/Berlin]".parse().unwrap();
         let ends = time_on("until", "tomorrow 18:00", now.date(), &begins);
         assert_eq!(ends, Ok("2026-11-24T17:00:00Z".parse().unwrap()));
+    }
+
+    #[test]
+    fn a_mistake_in_an_end_is_named() {
+        let now: Zoned = "2026-11-23T17:30:00+01:00[Europe/Berlin]".parse().unwrap();
+        for (text, said) in [
+            ("Fri", "`Fri 24:00` for its end"),
+            ("2h", "a length, not a time; write `--for 2h`"),
+            ("2027-02-30", "February 2027 has no day 30; it ends on 2027-02-28"),
+            ("2027-02-30T18:00", "February 2027 has no day 30"),
+            ("Tue 2027-02-30 18:00", "February 2027 has no day 30"),
+            ("2027-30-01", "no month 30"),
+            ("Thu 2030-01-11 08:00", "2030-01-11 is a Friday, not a Thursday"),
+            ("2027-01-11T08:00[Europe/Berln]", "time zone in brackets is not known"),
+            ("2027-01-11 25:00", FORMS),
+            ("soon", FORMS),
+        ] {
+            let why = time_on("until", text, now.date(), &now).unwrap_err();
+            assert!(why.starts_with(&format!("--until {text}: ")) && why.contains(said), "{why}");
+        }
     }
 
     #[test]
