@@ -140,6 +140,8 @@ impl Accepted {
 /// The lease that a command asks for.
 struct LeaseRequest<'a> {
     end: Option<Timestamp>,
+    /// A person has asked for a length of time, and may mean that much longer than now planned.
+    is_for_length: bool,
     because: Option<String>,
     /// The host is wanted without the guests that prefer it.
     alone: bool,
@@ -170,6 +172,7 @@ impl CommandContext<'_> {
                 };
                 let lease_request = LeaseRequest {
                     end,
+                    is_for_length: until.is_none(),
                     because: one_line(because.as_deref())?,
                     alone: *alone,
                     by,

@@ -68,6 +68,7 @@ impl CommandContext<'_> {
         let begins = goes_off.unwrap_or(self.now.civil).max(self.now.civil);
         let lease_request = LeaseRequest {
             end: Some(begins + EXTENSION),
+            is_for_length: false,
             because: None,
             alone: false,
             by,
@@ -75,10 +76,7 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
-        let mut accepted = self.with_command_number(self.up(host, settings, &lease_request)?);
-        // A link has no options that a hint could name.
-        accepted.afterwards.clear();
-        Ok(accepted)
+        Ok(self.with_command_number(self.up(host, settings, &lease_request)?))
     }
 
     fn ensure_not_dry_run(&self) -> Result<(), CommandReply> {

@@ -236,5 +236,14 @@ fn lease_request(by: &str) -> LeaseRequest<'_> {
     // closes the door in that case.
     let confirmed = true;
     let origin = LeaseOrigin::Requested;
-    LeaseRequest { end: None, because: None, alone: true, by, origin, from: None, confirmed }
+    LeaseRequest {
+        end: None,
+        is_for_length: false,
+        because: None,
+        alone: true,
+        by,
+        origin,
+        from: None,
+        confirmed,
+    }
 }

@@ -142,6 +142,7 @@ impl CommandContext<'_> {
     fn regrant(&self, host: &HostName, lease: &Lease) -> Option<Accepted> {
         let request = LeaseRequest {
             end: Some(self.now.civil + LEASE_LASTS),
+            is_for_length: false,
             because: lease.because.clone(),
             alone: lease.alone,
             by: &lease.by,

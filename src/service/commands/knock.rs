@@ -24,6 +24,7 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let lease_request = |because| LeaseRequest {
             end: None,
+            is_for_length: false,
             because,
             alone: false,
             by: &knock.from,

@@ -169,7 +169,7 @@ impl CommandContext<'_> {
         if lease_request.from.is_some() {
             self.book_lease(name, lease, lease_request.confirmed)
         } else {
-            self.grant_lease(name, host, lease, until, lease_request.confirmed)
+            self.grant_lease(name, host, lease, until, lease_request)
         }
     }
 
@@ -219,8 +219,9 @@ impl CommandContext<'_> {
         host: &HostSettings,
         lease: Lease,
         until: Timestamp,
-        confirmed: bool,
+        lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
+        let confirmed = lease_request.confirmed;
         let mut accepted = Accepted::default();
         accepted.sentences.extend(self.outage_warning(name, lease.guest, confirmed)?);
         if self.ledger.test_wakes.contains_key(name) {
@@ -235,7 +236,7 @@ impl CommandContext<'_> {
             Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
         accepted.sentences.extend(sender_warning);
-        if host.tier != Tier::Low {
+        if host.tier != Tier::Low && lease_request.is_for_length {
             accepted.afterwards.extend(self.how_to_extend(name, &lease, until));
         }
 

@@ -43,6 +43,7 @@ fn replies_give_the_next_command() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 18:00\nends: Mon 22:00");
     scene.at("Mon 18:30", "anna wants two more hours, twice");
     for command in [
+        "up host2 --until 20:00 --no-wait",
         "up host2 --for +2h --no-wait",
         "up host2 --until 2026-01-06T01:00 --no-wait",
         "up host3 --for 2h --no-wait",
