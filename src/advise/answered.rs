@@ -30,7 +30,7 @@ impl Home {
                 // The quorum keeps a host of this tier on only if no other one will do.
                 Some(HostHours::OnDemand) => Tier::High,
                 Some(_) if settings.tier == Tier::Low => Tier::Medium,
-                Some(HostHours::History | HostHours::Off { .. } | HostHours::On { .. }) => continue,
+                Some(HostHours::History | HostHours::Off { .. } | HostHours::On(_)) => continue,
             };
             if tier != settings.tier {
                 home.set_tier(host, tier, answers);

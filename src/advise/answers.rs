@@ -11,10 +11,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
-use spot_policy::scalars;
 
-use super::hours::clock;
 use super::savings::Tariff;
+pub use super::typed_hours::HourRange;
 use super::weekdays::Weekdays;
 
 #[derive(Clone, Debug, Default)]
@@ -138,7 +137,7 @@ pub enum Mover {
 }
 
 /// Where the hours of a host come from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HostHours {
     History,
     /// The windows of the present policy.
@@ -152,12 +151,8 @@ pub enum HostHours {
         from: Time,
         until: Time,
     },
-    /// On between these times, beginning on each of these days. Daily hours are always `Off`.
-    On {
-        days: Weekdays,
-        from: Time,
-        until: Time,
-    },
+    /// On in these hours. A single range for a part of every day is always `Off`.
+    On(Vec<HourRange>),
 }
 
 impl HostHours {
@@ -165,22 +160,23 @@ impl HostHours {
     pub const AT_NIGHT: HostHours =
         HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
 
-    /// On between these times, and otherwise off.
-    pub fn on(days: Weekdays, from: Time, until: Time) -> HostHours {
-        if days == Weekdays::ALL {
-            HostHours::Off { days, from: until, until: from }
-        } else {
-            HostHours::On { days, from, until }
+    /// On in these hours, and otherwise off.
+    pub fn on(ranges: Vec<HourRange>) -> HostHours {
+        match ranges[..] {
+            [HourRange { days, from, until }] if days == Weekdays::ALL && from != until => {
+                HostHours::Off { days, from: until, until: from }
+            }
+            _ => HostHours::On(ranges),
         }
     }
 
     /// The hours as they are typed at a terminal. Daily hours are given by their shorter part.
-    pub fn with_on_or_off(self) -> String {
-        let HostHours::Off { days, from, until } = self else { return self.to_string() };
+    pub fn with_on_or_off(&self) -> String {
+        let HostHours::Off { days, from, until } = *self else { return self.to_string() };
         let minutes_off = from.duration_until(until).as_mins().rem_euclid(24 * 60);
 
         if days == Weekdays::ALL && minutes_off > 12 * 60 {
-            format!("on {}-{}", clock(until), clock(from))
+            format!("on {}", HourRange { days, from: until, until: from })
         } else {
             format!("off {self}")
         }
@@ -194,12 +190,11 @@ impl fmt::Display for HostHours {
             HostHours::Unchanged => f.write_str("unchanged"),
             HostHours::OnDemand => f.write_str("always"),
             HostHours::AlwaysOn => f.write_str("never"),
-            HostHours::On { days, from, until } => {
-                write!(f, "on {}{}-{}", days.prefix(), clock(*from), clock(*until))
+            HostHours::On(ranges) => {
+                let ranges: Vec<_> = ranges.iter().map(|range| range.with_days()).collect();
+                write!(f, "on {}", ranges.join(", "))
             }
-            HostHours::Off { days, from, until } => {
-                write!(f, "{}{}-{}", days.prefix(), from.strftime("%H:%M"), until.strftime("%H:%M"))
-            }
+            &HostHours::Off { days, from, until } => HourRange { days, from, until }.fmt(f),
         }
     }
 }
@@ -208,7 +203,8 @@ impl FromStr for HostHours {
     type Err = String;
 
     /// When a host is off: `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `always`,
-    /// `never`, `history` or `unchanged`. Hours after the word `on` say when it is on instead.
+    /// `never`, `history` or `unchanged`. Hours after the word `on` say when it is on instead,
+    /// and may be several ranges.
     fn from_str(text: &str) -> Result<HostHours, String> {
         let lowercase = text.to_lowercase();
         let times = match lowercase.trim().trim_start_matches("off ") {
@@ -218,31 +214,18 @@ impl FromStr for HostHours {
             "unchanged" => return Ok(HostHours::Unchanged),
             times => times,
         };
-        let is_on = times.starts_with("on ");
-        let times = times.trim_start_matches("on ");
+        let ranges =
+            HourRange::read_all(times).ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
 
-        let first_digit = times.find(|c: char| c.is_ascii_digit()).unwrap_or_default();
-        let (days, times) = times.split_at(first_digit);
-        let days = Weekdays::read(days.trim().trim_end_matches("from"))
-            .ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
-        let ends = times.split_once(['-', '–']).or_else(|| times.split_once(" to "));
-        let (from, until) = ends
-            .and_then(|(from, until)| clock_time(from).zip(clock_time(until)))
-            .filter(|(from, until)| from != until)
-            .ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
-
-        Ok(if is_on {
-            HostHours::on(days, from, until)
-        } else {
-            HostHours::Off { days, from, until }
-        })
+        match ranges[..] {
+            _ if times.starts_with("on ") => Ok(HostHours::on(ranges)),
+            [HourRange { days, from, until }] => Ok(HostHours::Off { days, from, until }),
+            _ => Err(format!(
+                "`{text}` has several ranges, which only `on` takes; write the hours in which the \
+                 host is on, such as `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00`"
+            )),
+        }
     }
-}
-
-/// A time in whole minutes, which may be an hour alone.
-fn clock_time(text: &str) -> Option<Time> {
-    let time = scalars::time_of_day(text).or(scalars::time_of_day(&format!("{}:00", text.trim())));
-    time.filter(|time| time.second() == 0)
 }
 
 /// A door at a guest's own address.
@@ -306,6 +289,40 @@ mod tests {
         }
         for invalid in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
             assert!(invalid.parse::<HostHours>().is_err(), "{invalid}");
+        }
+    }
+
+    #[test]
+    fn several_ranges_may_follow_on() {
+        let week = "on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00";
+        for (text, meant) in [
+            (week, week),
+            ("on Mon-Fri 19:00-01:00 and Sat-Sun 09:00-00:00", week),
+            ("on mon..fri 19-1; sat, sun 9-24", week),
+            ("on Mon-Fri 19:00-01:00 Sat,Sun 09:00-24:00", week),
+            ("on Mon-Fri 19:00-01:00,Sat,Sun 09:00-24:00", week),
+            ("On Monday to Friday from 7 pm to 1am, and on Sat & Sun from 9 am to 24:00", week),
+            ("on weekdays 19-1, weekends 9-24", week),
+            ("on Mon-Fri 7-9, 17-23", "on Mon-Fri 07:00-09:00, Mon-Fri 17:00-23:00"),
+            ("on Sat 9-12, daily 17-23", "on Sat 09:00-12:00, daily 17:00-23:00"),
+            ("on 0-24", "on daily 00:00-24:00"),
+            ("off Sat,Sun 00:00-24:00", "Sat,Sun 00:00-24:00"),
+            ("24:00-06:00", "00:00-06:00"),
+        ] {
+            let hours = text.parse::<HostHours>().unwrap();
+            assert_eq!(hours.to_string(), meant, "{text}");
+            assert_eq!(hours.with_on_or_off().parse(), Ok(hours), "{text}");
+        }
+
+        for (text, said) in [
+            ("off 1-7, 13-15", "only `on` takes"),
+            ("on Mon-Fri 19-1, Sat", "names no hours"),
+            ("on 19-1 Mon-Fri", "names no hours"),
+            ("on Mon-Fri 19-1, off Sat 9-12", "names no hours"),
+            ("on 0-0", "names no hours"),
+            ("on 24-24", "names no hours"),
+        ] {
+            assert!(text.parse::<HostHours>().unwrap_err().contains(said), "{text}");
         }
     }
 }

@@ -156,7 +156,7 @@ fn listed(periods: &[LikeWindows], if_many: &str) -> String {
             if like.days.len() == DAYS.len() { "daily".into() } else { day_names(&like.days) };
         match like.last_day {
             Some(_) => window_text(like),
-            None => format!("{days} {}-{}", clock(like.opens), clock(like.closes)),
+            None => format!("{days} {}-{}", clock(like.opens), end_clock(like.closes)),
         }
     }))
 }
@@ -207,12 +207,18 @@ fn like_windows(
 fn window_text(windows: &LikeWindows) -> String {
     let last_day = windows.last_day.map(|day| format!("{} ", DAYS[day])).unwrap_or_default();
     let opens = clock(windows.opens);
-    let closes = clock(windows.closes);
+    let closes =
+        if windows.last_day.is_some() { clock(windows.closes) } else { end_clock(windows.closes) };
     format!("{} {opens} to {last_day}{closes}", day_names(&windows.days))
 }
 
 pub(super) fn clock(time: Time) -> String {
     time.strftime("%H:%M").to_string()
+}
+
+/// The end of a range of hours, in which midnight is `24:00`.
+pub(super) fn end_clock(time: Time) -> String {
+    if time == Time::midnight() { "24:00".to_owned() } else { clock(time) }
 }
 
 #[cfg(test)]

@@ -30,6 +30,7 @@ pub mod savings;
 pub mod summary;
 pub mod time_zone;
 pub mod trial;
+mod typed_hours;
 pub mod upkeep;
 mod usage;
 pub mod votes;

@@ -95,7 +95,7 @@ fn min_on(home: &Home, host: &HostName) -> Duration {
 /// The hours that the owner has given a host. If they leave no time that is worth a boot, the host
 /// is on demand.
 pub(super) fn answered_hours(home: &Home, answers: &Answers, host: &HostName) -> Option<HostHours> {
-    let hours = *answers.hours.get(host)?;
+    let hours = answers.hours.get(host)?.clone();
     let HostHours::Off { days, from, until } = hours else { return Some(hours) };
     let (windows, _) = days.windows_around(from, until, min_on(home, host));
     Some(if windows.is_empty() { HostHours::OnDemand } else { hours })
@@ -233,7 +233,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let enough_history = guests.enough_history;
     let host_week = HostWeek::of(home, host, &guests);
     let hours = hours_of(home, answers, host, enough_history);
-    let (windows, open) = windows_for(home, host, hours, enough_history, &host_week.needed);
+    let (windows, open) = windows_for(home, host, &hours, enough_history, &host_week.needed);
 
     let mut notes = old_replica_notes(home, host, !open.is_empty());
     let mut irregular = BTreeSet::new();
@@ -251,7 +251,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         }
     }
 
-    notes.extend(history_note(&guests, hours));
+    notes.extend(history_note(&guests, &hours));
     if !guests.always_busy.is_empty() {
         let busy = list(guests.always_busy.iter().map(|(vmid, _)| home.label(**vmid)));
         notes.push(format!("In use nearly all the time, and so not shown in the chart: {busy}."));
@@ -263,7 +263,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let harms_nobody = exposed.is_empty() || gains_windows;
     let renewed = match hours {
         HostHours::History => enough_history && harms_nobody,
-        HostHours::Off { .. } | HostHours::On { .. } | HostHours::OnDemand => true,
+        HostHours::Off { .. } | HostHours::On(_) | HostHours::OnDemand => true,
         HostHours::Unchanged | HostHours::AlwaysOn => false,
     };
     if follows_history && !renewed {
@@ -292,7 +292,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
 fn windows_for(
     home: &Home,
     host: &HostName,
-    hours: HostHours,
+    hours: &HostHours,
     enough_history: bool,
     needed: &HalfHours,
 ) -> (Vec<WindowText>, HalfHours) {
@@ -309,11 +309,14 @@ fn windows_for(
             (Vec::new(), HalfHours::new())
         }
         HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
-        HostHours::On { days, from, until } => {
-            let (window, open) = days.window_between(from, until);
-            (vec![window], open)
+        HostHours::On(ranges) => {
+            let (windows, open): (Vec<_>, Vec<_>) = ranges
+                .iter()
+                .map(|range| range.days.window_between(range.from, range.until))
+                .unzip();
+            (windows, open.into_iter().flatten().collect())
         }
-        HostHours::Off { days, from, until } => {
+        &HostHours::Off { days, from, until } => {
             days.windows_around(from, until, min_on(home, host))
         }
     }
@@ -327,7 +330,7 @@ fn irregular_use_note(guest: &str, times: usize) -> String {
 }
 
 /// A note if the history is too short or too coarse to give exact hours.
-fn history_note(guests: &HostGuests<'_>, hours: HostHours) -> Option<String> {
+fn history_note(guests: &HostGuests<'_>, hours: &HostHours) -> Option<String> {
     if guests.enough_history {
         let is_coarse = guests.timed.iter().any(|(_, usage)| usage.step > HALF_HOUR);
         return is_coarse.then(|| {
@@ -337,7 +340,7 @@ fn history_note(guests: &HostGuests<'_>, hours: HostHours) -> Option<String> {
         });
     }
 
-    let note = if hours != HostHours::History {
+    let note = if *hours != HostHours::History {
         "PVE has less than a week of history for its guests, so the hours are not based on usage."
             .to_owned()
     } else if guests.has_unread_history {

@@ -9,12 +9,12 @@ use spot_model::{BackupJob, HostName, Observation, Tier};
 use spot_planner::plan::{VoteOutlook, missed, plan_without_journal};
 use spot_policy::{BusyWhen, Policy, Serves};
 
-use super::answers::{Answers, HostHours};
+use super::answers::{Answers, HostHours, HourRange};
 use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, Windows, single};
 use super::home::Home;
-use super::hours::clock;
+use super::hours::{clock, end_clock};
 use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name, short_windows_note};
 use super::rules;
 use super::savings::Tariff;
@@ -46,10 +46,10 @@ pub(super) fn of(
             ));
         }
         write_watts(entry, home, &answers.tariff, host);
-        let hours = needs.iter().find(|needs| needs.name == *host).map(|needs| needs.hours);
+        let hours = needs.iter().find(|needs| needs.name == *host).map(|needs| &needs.hours);
         entry.comment = match settings.tier {
             Tier::Low => phrase!(ADVISE, "host/always_on", host),
-            _ if hours == Some(HostHours::OnDemand) => phrase!(ADVISE, "host/by_request", host),
+            _ if hours == Some(&HostHours::OnDemand) => phrase!(ADVISE, "host/by_request", host),
             _ if !settings.can_wake() => phrase!(ADVISE, "host/no_mac", host),
             Tier::Medium | Tier::High => String::new(),
         };
@@ -208,7 +208,7 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
     let (name, comment, run) = match needs.hours {
         HostHours::Off { days, from, until } if days != Weekdays::ALL => {
             let from = days.prefix() + &clock(from);
-            let until = clock(until);
+            let until = end_clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (fixed_hours_policy_name(host), comment, run.collect())
         }
@@ -218,11 +218,19 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (fixed_hours_policy_name(host), comment, vec![window(&until, ("to", &from))])
         }
-        HostHours::On { days, from, until } => {
-            let from = days.prefix() + &clock(from);
-            let until = clock(until);
-            let comment = phrase!(ADVISE, "policy/own_hours_on", host, from, until);
-            (fixed_hours_policy_name(host), comment, vec![window(&from, ("to", &until))])
+        HostHours::On(ref ranges) => {
+            let ends = |range: &HourRange| {
+                (range.days.prefix() + &clock(range.from), end_clock(range.until))
+            };
+            let comment = match ranges.as_slice() {
+                [only] => {
+                    let (from, until) = ends(only);
+                    phrase!(ADVISE, "policy/own_hours_on", host, from, until)
+                }
+                _ => phrase!(ADVISE, "policy/own_windows", host),
+            };
+            let run = ranges.iter().map(ends).map(|(from, until)| window(&from, ("to", &until)));
+            (fixed_hours_policy_name(host), comment, run.collect())
         }
         HostHours::OnDemand | HostHours::AlwaysOn => return None,
         HostHours::History | HostHours::Unchanged => {

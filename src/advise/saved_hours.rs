@@ -7,7 +7,7 @@ use serde_yaml::Value;
 use spot_model::HostName;
 use spot_policy::scalars;
 
-use super::answers::HostHours;
+use super::answers::{HostHours, HourRange};
 use super::draft::{items, name};
 use super::home::Home;
 use super::weekdays::Weekdays;
@@ -15,7 +15,7 @@ use super::weekdays::Weekdays;
 const DAY: Duration = Duration::from_hours(24);
 
 impl Home {
-    /// `None` if `host` has no windows, or if one range of times cannot describe them.
+    /// `None` if `host` has no windows, or if typed hours cannot describe them.
     pub fn saved_hours(&self, host: &HostName) -> Option<HostHours> {
         let has_host = |hosts: &Value| items(hosts).iter().any(|item| name(item) == host.as_str());
         let windows: Vec<Value> = self
@@ -50,11 +50,28 @@ impl Opening {
 }
 
 fn hours_of(windows: &[Value]) -> Option<HostHours> {
-    let mut openings = Vec::new();
-    for window in windows {
-        openings.extend(openings_of(window)?);
+    let openings: Vec<_> = windows.iter().map(openings_of).collect::<Option<_>>()?;
+    let all: Vec<_> = openings.iter().flatten().collect();
+    if let Some(hours) = as_one_range(&all) {
+        return Some(hours);
     }
 
+    let ranges: Vec<_> = openings.iter().map(|window| range_of(window)).collect::<Option<_>>()?;
+    (!ranges.is_empty()).then(|| HostHours::on(ranges))
+}
+
+/// The openings of one window as a range, if they are shorter than a day or fill one.
+fn range_of(openings: &[Opening]) -> Option<HourRange> {
+    let first = openings.first()?;
+    let is_whole_day = first.length == DAY && first.from == Time::midnight();
+    (first.length < DAY || is_whole_day).then(|| HourRange {
+        days: Weekdays::of(openings.iter().map(|opening| opening.day)),
+        from: first.from,
+        until: first.until(),
+    })
+}
+
+fn as_one_range(openings: &[&Opening]) -> Option<HostHours> {
     let from = openings.first()?.from;
     let until = openings.first()?.until();
     if from == until || openings.iter().any(|other| other.from != from || other.until() != until) {
@@ -63,11 +80,11 @@ fn hours_of(windows: &[Value]) -> Option<HostHours> {
 
     let opening_days = Weekdays::of(openings.iter().map(|opening| opening.day));
     if openings.iter().all(|opening| opening.length < DAY) {
-        return Some(HostHours::on(opening_days, from, until));
+        return Some(HostHours::on(vec![HourRange { days: opening_days, from, until }]));
     }
 
     // Longer windows result from hours off, if each one is followed by another within a day.
-    let closing_days = || openings.iter().map(Opening::closing_day);
+    let closing_days = || openings.iter().map(|opening| opening.closing_day());
     let wake_days = Weekdays::of(closing_days().map(|day| day + usize::from(from < until)));
     let days = Weekdays::of(closing_days());
     (wake_days == opening_days).then_some(HostHours::Off { days, from: until, until: from })
@@ -82,7 +99,7 @@ fn openings_of(window: &Value) -> Option<Vec<Opening>> {
     let length = match window["to"].as_str() {
         Some(until) => {
             let length = from.duration_until(scalars::time_of_day(until)?);
-            length.try_into().unwrap_or_else(|_| DAY - length.unsigned_abs())
+            if length.is_positive() { length.unsigned_abs() } else { DAY - length.unsigned_abs() }
         }
         None => scalars::duration(window["for"].as_str()?).ok()?,
     };
@@ -97,7 +114,7 @@ mod tests {
 
     fn offered(windows: &str) -> Option<String> {
         let windows: Vec<Value> = serde_yaml::from_str(&format!("[{windows}]")).unwrap();
-        hours_of(&windows).map(HostHours::with_on_or_off)
+        hours_of(&windows).map(|hours| hours.with_on_or_off())
     }
 
     #[test]
@@ -110,18 +127,22 @@ mod tests {
                 "{ from: 'Tue-Fri 08:00', for: 10h }, { from: 'Sat 08:00', for: 58h }",
                 "off Mon-Fri 18:00-08:00",
             ),
+            (
+                "{ from: 'Mon-Fri 17:00', for: 6h }, { from: 'Sat,Sun 00:00', to: '24:00' }",
+                "on Mon-Fri 17:00-23:00, Sat,Sun 00:00-24:00",
+            ),
         ] {
             assert_eq!(offered(windows).as_deref(), Some(expected));
         }
     }
 
     #[test]
-    fn windows_that_one_range_cannot_describe_are_not_offered() {
+    fn windows_that_typed_hours_cannot_describe_are_not_offered() {
         for windows in [
             "",
             "{ from: 'Sat#1 10:00', for: 2h }",
             "{ from: 'Sat 08:00', for: 30h }",
-            "{ from: 'Mon-Fri 17:00', for: 6h }, { from: 'Sat,Sun 14:00', for: 9h }",
+            "{ from: 'Mon-Fri 17:00', for: 6h }, { from: 'Sat 14:00', for: 30h }",
         ] {
             assert_eq!(offered(windows), None, "{windows}");
         }

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::hours::clock;
-use super::week::{DAYS, HalfHours, WEEK, day_names};
+use super::week::{HalfHours, WEEK, day_names};
 
 const MINUTES_A_DAY: usize = 24 * 60;
 
@@ -36,7 +36,7 @@ impl Weekdays {
         Weekdays(days)
     }
 
-    /// `Mon-Fri`, `sun..thu` or `Sat,Sun`; nothing means every day.
+    /// `Mon-Fri`, `sun..thu`, `Sat,Sunday` or `weekends`; nothing means every day.
     pub(super) fn read(text: &str) -> Option<Weekdays> {
         if text.is_empty() {
             return Some(Weekdays::ALL);
@@ -44,7 +44,12 @@ impl Weekdays {
 
         let mut days = [false; 7];
         for range in text.replace("..", "-").split(',') {
-            let (first, last) = range.split_once(['-', '–']).unwrap_or((range, range));
+            let (first, last) = match range {
+                "daily" => ("Mon", "Sun"),
+                "weekdays" => ("Mon", "Fri"),
+                "weekend" | "weekends" => ("Sat", "Sun"),
+                _ => range.split_once(['-', '–']).unwrap_or((range, range)),
+            };
             let first = day_number(first)?;
             let last = day_number(last)?;
             // A range may wrap around the end of the week.
@@ -66,7 +71,7 @@ impl Weekdays {
 
     /// The window of a host that is on between these times, and its half hours.
     pub(super) fn window_between(self, from: Time, until: Time) -> (WindowText, HalfHours) {
-        let minutes = minute_of_week(usize::from(until < from), until) - minute_of_week(0, from);
+        let minutes = minute_of_week(usize::from(until <= from), until) - minute_of_week(0, from);
         let open = self
             .numbers()
             .into_iter()
@@ -96,10 +101,10 @@ impl Weekdays {
         let mut by_length = BTreeMap::<usize, [bool; 7]>::new();
         let mut open = HalfHours::new();
         for (day, next_day) in days.iter().zip(next_days) {
-            let wake_day = day + usize::from(until < from);
+            let wake_day = day + usize::from(until <= from);
             let opens = minute_of_week(wake_day, until);
             let closes = minute_of_week(next_day, from);
-            if Duration::from_mins((closes - opens) as u64) < shortest {
+            if opens == closes || Duration::from_mins((closes - opens) as u64) < shortest {
                 continue;
             }
             by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
@@ -120,7 +125,10 @@ fn half_hours(opens: usize, minutes: usize) -> impl Iterator<Item = usize> {
 }
 
 fn day_number(name: &str) -> Option<usize> {
-    DAYS.iter().position(|day| day.eq_ignore_ascii_case(name.trim()))
+    const NAMES: [&str; 7] =
+        ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+    let name = name.trim().to_lowercase();
+    NAMES.iter().position(|full| name.len() >= 3 && full.starts_with(&name))
 }
 
 fn minute_of_week(day: usize, time: Time) -> usize {

@@ -19,7 +19,7 @@ pub const ROWS: &[Row] = &[
     ("option/one_guest", "`{text}` does not name exactly one guest; write its number", ""),
     (
         "hours/odd",
-        "`{text}` names no hours; write them like 01:00-07:00 or Mon-Fri 18:00-08:00, or `history`, `unchanged`, `always` (off) or `never`",
+        "`{text}` names no hours; write them like `off 01:00-07:00` or `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00`, or `history`, `unchanged`, `always` (off) or `never`",
         "",
     ),
     // The policy.
@@ -73,6 +73,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("policy/own_hours_on", "{host} is on from {from} to {until}, as you chose.", ""),
+    ("policy/own_windows", "{host} is on in these windows, as you chose.", ""),
     ("policy/own_hours", "{host} is off from {from} to {until}, unless something keeps it on.", ""),
     (
         "old_replica",

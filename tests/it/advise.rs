@@ -328,6 +328,46 @@ fn it_asks_what_bare_hours_mean_and_offers_the_saved_ones_next_time() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn several_typed_windows_are_saved_and_offered_again() {
+    let home = Home::without_policy(&without_gpu(), SPEED);
+    let hours = "on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00";
+
+    let advice = advise(&home, &["--yes", "--write", "--off", &format!("host2={hours}")]);
+    assert_eq!(advice["hosts"][0]["hours_a_week"], 60.0);
+    let saved = home.read("policies/home.yaml");
+    assert!(saved.contains(r#"from: "Mon-Fri 19:00", to: "01:00""#), "{saved}");
+    assert!(saved.contains(r#"from: "Sat,Sun 09:00", to: "24:00""#), "{saved}");
+
+    let (code, out, err) = typed(&home, &["1", "hours", "", ""]);
+    let asked = err.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(code == 0 && asked.contains(&format!("[{hours}]")), "{out}{err}");
+    assert!(out.contains("On Mon-Fri 19:00-01:00 and Sat,Sun 09:00-24:00."), "{out}");
+    assert_eq!(home.read("policies/home.yaml").matches("as you chose").count(), 1);
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn a_guest_that_idles_above_the_usual_threshold_gets_a_higher_one() {
+    let idling = "{ from: '00:00', for: 24h, cpu: 18% }";
+    let policy_for = |habits: &str| {
+        let world = without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", habits);
+        let options = ["--yes", "--choose", "desktop=shutdown", "--off", "on 17:00-23:00"];
+        let advice = advise(&Home::without_policy(&world, SPEED), &options);
+        advice["policy"]["text"].as_str().expect("text").to_owned()
+    };
+
+    let with_films = policy_for(&format!("{idling}, {{ from: '20:00', for: 2h, cpu: 60% }}"));
+    let thresholds = with_films.split_once("in_use: { cpu: ").expect(&with_films).1;
+    let percent: u32 =
+        thresholds.split('%').next().and_then(|it| it.parse().ok()).expect("a share");
+    assert!((22..=35).contains(&percent) && !with_films.contains("ignore"), "{with_films}");
+
+    let constant = policy_for(idling);
+    assert!(constant.contains("in_use: ignore"), "{constant}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
     let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
     let (code, out, err) = typed(&home, &["23:30-06:00", "", "3", "1", "n", ""]);

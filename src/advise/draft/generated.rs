@@ -72,7 +72,7 @@ fn is_guest(label: &str) -> bool {
 fn is_time(text: &str) -> bool {
     let (days, time) = text.split_once(' ').unwrap_or(("", text));
     days.split_terminator([',', '-']).all(|day| DAYS.contains(&day))
-        && Time::strptime("%H:%M", time).is_ok()
+        && (time == "24:00" || Time::strptime("%H:%M", time).is_ok())
 }
 
 #[cfg(test)]
@@ -100,7 +100,7 @@ mod tests {
                 .replace("{date}", "2026-11-23")
                 .replace("{hours}", "37.5")
                 .replace("{from}", "Mon-Wed,Fri 18:00")
-                .replace("{until}", "08:00");
+                .replace("{until}", "24:00");
 
             let found = places.iter().filter(|place| place.is_generated(&comment)).count();
             assert_eq!(found, 1, "{comment}");

@@ -4,7 +4,9 @@
 use std::net::Ipv4Addr;
 
 use jiff::civil::Time;
-use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover, QnetdPlace};
+use spot_advise::answers::{
+    Answers, ChoiceKind, DoorAnswer, HostHours, HourRange, Mover, QnetdPlace,
+};
 use spot_advise::choices::{StopRisk, StuckGuest};
 use spot_advise::dependencies::{self, DeclaredNeeds};
 use spot_advise::roles::{EssentialRole, usual_port};
@@ -76,8 +78,8 @@ impl Interview<'_> {
                  screen. In which hours may {} be off? Type `always` for only on demand",
                 list(&hosts)
             );
-            let hours = self.hours(&text, &list(&hosts), HostHours::AT_NIGHT)?;
-            self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
+            let hours = self.hours(&text, &list(&hosts), &HostHours::AT_NIGHT)?;
+            self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours.clone())));
         }
 
         if home.was_advised {
@@ -150,7 +152,12 @@ impl Interview<'_> {
     }
 
     /// Asks for the hours of `hosts`, and what they mean if neither `on` nor `off` was typed.
-    fn hours(&mut self, text: &str, hosts: &str, proposal: HostHours) -> anyhow::Result<HostHours> {
+    fn hours(
+        &mut self,
+        text: &str,
+        hosts: &str,
+        proposal: &HostHours,
+    ) -> anyhow::Result<HostHours> {
         let read = |typed: &str| Ok((typed.parse::<HostHours>()?, says_on_or_off(typed)));
         let (hours, is_clear) = self.text(text, &proposal.with_on_or_off(), read)?;
         let HostHours::Off { days, from, until } = hours else { return Ok(hours) };
@@ -161,16 +168,16 @@ impl Interview<'_> {
         let question = format!("Should {hosts} be on or off in these hours?");
         let items =
             [format!("On {hours}, and otherwise off"), format!("Off {hours}, and otherwise on")];
-        let meanings = [HostHours::on(days, from, until), hours];
+        let meanings = [HostHours::on(vec![HourRange { days, from, until }]), hours];
         let likely = usize::from(includes_night(from, until));
-        Ok(meanings[self.prompter.menu(&question, &items, likely)?])
+        Ok(meanings[self.prompter.menu(&question, &items, likely)?].clone())
     }
 
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
         let needs = review.advice.needs.iter().find(|needs| needs.name == *host);
-        let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours);
+        let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours.clone());
         let typed = match current {
-            HostHours::Off { .. } | HostHours::On { .. } => current,
+            HostHours::Off { .. } | HostHours::On(_) => current.clone(),
             _ => self.home.saved_hours(host).unwrap_or(HostHours::AT_NIGHT),
         };
 
@@ -178,7 +185,7 @@ impl Interview<'_> {
         if needs.is_none_or(|needs| needs.enough_history) {
             choices.push((HostHours::History, "History: on in its usual hours of use".into()));
         }
-        choices.push((typed, "Hours that you type".to_owned()));
+        choices.push((typed.clone(), "Hours that you type".to_owned()));
         choices.push((HostHours::OnDemand, format!("On demand: off until `spot up {host}`")));
         choices.push((HostHours::AlwaysOn, "Always on".to_owned()));
         if current == HostHours::Unchanged || self.home.has_windows(host) {
@@ -188,13 +195,14 @@ impl Interview<'_> {
         let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
         let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
         let mut chosen = hours
-            [self.prompter.menu(&format!("Which hours should {host} have?"), &items, proposal)?];
+            [self.prompter.menu(&format!("Which hours should {host} have?"), &items, proposal)?]
+        .clone();
         if chosen == typed {
             let text = format!(
                 "When is {host} off or on? Type for example `off 01:00-07:00`, `on 17:00-23:00` \
-                 or `on Mon-Fri 17:00-23:00`"
+                 or `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00`"
             );
-            chosen = self.hours(&text, host.as_str(), typed)?;
+            chosen = self.hours(&text, host.as_str(), &typed)?;
         }
 
         if chosen == HostHours::AlwaysOn {

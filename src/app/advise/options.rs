@@ -28,7 +28,9 @@ pub struct AdviseAnswers {
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
     /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", always (on only on demand), never,
-    /// history (derived from past usage) or unchanged. Without HOST, the hours apply to all hosts that may sleep
+    /// history (derived from past usage) or unchanged. After the word on, when they are on instead:
+    /// "on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00". Without HOST, the hours apply to all hosts
+    /// that may sleep
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
     /// Whether spot or you migrate the guests that move to another host for good (move-once). By
@@ -114,12 +116,14 @@ impl AdviseAnswers {
 
         // Hours for all hosts come first, so that those for a named host replace them.
         for (_, hours) in self.off.iter().filter(|(host, _)| host.is_none()) {
-            answers.hours.extend(home.sleepers().into_iter().map(|host| (host.clone(), *hours)));
+            answers
+                .hours
+                .extend(home.sleepers().into_iter().map(|host| (host.clone(), hours.clone())));
         }
         for (host, hours) in
             self.off.iter().filter_map(|(host, hours)| Some((host.as_ref()?, hours)))
         {
-            answers.hours.insert(sleeper(home, "--off", host)?, *hours);
+            answers.hours.insert(sleeper(home, "--off", host)?, hours.clone());
         }
 
         self.resolve_dependencies(home, &mut answers)?;
