@@ -9,6 +9,12 @@ pub const ROWS: &[Row] = &[
         "if nobody used it then, raise the thresholds of `in_use`, or add a client to a door's `ignore`",
         "",
     ),
+    (
+        "change/guest_in_use",
+        "if nobody used it then, raise its thresholds under `in_use`. `spot why {guest}` shows its load",
+        "",
+    ),
+    ("change/own_load", "if that is no real work, raise `idle.below` of {host}", ""),
     ("change/dry_run", "set `mode: act` in spot.yaml", ""),
     ("saves_most/title", "Where you could save most", ""),
     (

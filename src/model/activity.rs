@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::{HostName, Vmid};
+use super::{Cpu, HostName, Vmid};
 
 /// The load records of guests and hosts. They are kept in memory only; the journal has only the
 /// beginning and the end of each use.
@@ -37,6 +37,16 @@ pub enum LoadSample {
     Unreadable,
 }
 
+/// The load that one observation has measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LoadFigures {
+    pub cpu: Cpu,
+    /// Over the network cards and disks of a guest together; `None` while it is unknown.
+    pub bytes_per_second: Option<u64>,
+    /// The part that it has sent over the network.
+    pub sent_per_second: Option<u64>,
+}
+
 /// Load that was seen in every observation from `since` on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoadStretch {
@@ -61,6 +71,10 @@ pub struct LoadRecord {
     /// The time of the last observation; `sample` is what it showed.
     pub looked: Timestamp,
     pub sample: LoadSample,
+    /// What that observation has measured, unless the guest or host was still starting.
+    pub figures: Option<LoadFigures>,
+    /// The figures of the last observation that showed load.
+    pub last_load: Option<LoadFigures>,
     /// Since when the load has been measured without a break.
     pub measured_since: Option<Timestamp>,
     /// What hid the load of the guest in the last observation.

@@ -40,7 +40,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use activity::{GuestActivity, LoadGap, LoadRecord, LoadSample, LoadStretch};
+pub use activity::{GuestActivity, LoadFigures, LoadGap, LoadRecord, LoadSample, LoadStretch};
 pub use backup::{
     BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
 };

@@ -42,7 +42,7 @@ pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 pub use recent_objections::RecentObjections;
-pub use reports::guest_use::GuestUse;
+pub use reports::guest_use::{GuestUse, rate_in_words};
 pub use reports::immobile_guests::ImmobileGuest;
 pub use reports::missed_backups::{is_on_at, missed, moved_from_node, sleeps_through};
 pub use reports::outcome::GuestOutcome;

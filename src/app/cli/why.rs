@@ -206,12 +206,13 @@ fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
 fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(in_use) = guest.in_use {
+        let evidence = in_use.evidence().map_or(String::new(), |evidence| format!(": {evidence}"));
         lines.push(match in_use.over_at {
             Some(until) => format!(
-                "It was in use a moment ago, and counts as in use until {}.",
+                "It was in use a moment ago{evidence}. That use is over at {}, unless it goes on.",
                 console.when(until)
             ),
-            None => "It is in use.".to_owned(),
+            None => format!("It is in use{evidence}."),
         });
         lines.extend(guest.use_signs().map(|signs| escaped(&signs)));
         if let Some(limit) = in_use.limit {

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{
-    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadGap, LoadRecord, LoadSample, LoadStretch,
-    Observation, Question, Tier, Vmid,
+    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadFigures, LoadGap, LoadRecord, LoadSample,
+    LoadStretch, Observation, Question, Tier, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
 
@@ -87,7 +87,7 @@ pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
 
 /// Whether a low rate of outgoing traffic counts as load for a guest. That is so if the guest has a
 /// door or `in_use`, and its rule sets no thresholds or condition of its own.
-pub(super) fn is_sending_watched(guest: Guest<'_>) -> bool {
+pub fn is_sending_watched(guest: Guest<'_>) -> bool {
     use_settings(guest).map_or(guest.door.is_some(), |settings| !settings.names_signs())
 }
 
@@ -331,8 +331,9 @@ fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Guest
             Some(record) => *record,
             None => record_from_journal(facts.ledger.uses.hosts.get(host).copied(), facts.now),
         };
-        let sample = host_sample(facts, activity, host, idle);
-        activity.hosts.insert(host.clone(), load::after_sample(previous, sample, facts.now));
+        let (sample, figures) = host_sample(facts, activity, host, idle);
+        let record = load::after_sample(previous, sample, facts.now);
+        activity.hosts.insert(host.clone(), LoadRecord { figures, ..record });
     }
 }
 
@@ -345,11 +346,18 @@ fn next_guest_record(
     min_sent_rate: Option<u64>,
 ) -> LoadRecord {
     let previous = ended_with_host(facts, guest, &previous).unwrap_or(previous);
-    let sample = guest_sample(facts, guest, &previous, min_sent_rate);
+    let figures = guest_figures(facts, guest, &previous);
+    let sample = guest_sample(facts, guest, figures, min_sent_rate);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
         load::after_load_at_start(previous, facts.now)
     } else {
         load::after_sample(previous, sample, facts.now)
+    };
+
+    let record = LoadRecord {
+        figures: figures.filter(|_| !is_starting(facts, guest) && !is_resting(facts, guest)),
+        last_load: if sample == LoadSample::Load { figures } else { record.last_load },
+        ..record
     };
     with_gap(facts, guest, record)
 }
@@ -433,24 +441,27 @@ fn record_from_journal(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
     LoadRecord { looked: now, stretch, last_use, ..LoadRecord::default() }
 }
 
-/// What this observation shows of a guest. `previous` is its record after the last one.
+/// Whether a guest is off, suspended or shutting down. A shutdown loads the processors, too.
+fn is_resting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let is_off = guest.record.runs().is_none() || guest.phase.is_stopped();
+    let is_stopping = facts
+        .ledger
+        .requested()
+        .any(|request| request.guest() == Some(guest.vmid) && request.stops_guest());
+    is_off || is_stopping || guest.status.is_suspended()
+}
+
+/// What this observation shows of a guest, of which it has measured `figures`.
 fn guest_sample(
     facts: &Facts<'_>,
     guest: Guest<'_>,
-    previous: &LoadRecord,
+    figures: Option<LoadFigures>,
     min_sent_rate: Option<u64>,
 ) -> LoadSample {
     if facts.ledger.may_still_run(guest.vmid) {
         return LoadSample::Unmeasured;
     }
-
-    let is_off = guest.record.runs().is_none() || guest.phase.is_stopped();
-    // A shutdown loads the processors, too.
-    let is_stopping = facts
-        .ledger
-        .requested()
-        .any(|request| request.guest() == Some(guest.vmid) && request.stops_guest());
-    if is_off || is_stopping || guest.status.is_suspended() {
+    if is_resting(facts, guest) {
         return LoadSample::Quiet;
     }
 
@@ -458,7 +469,7 @@ fn guest_sample(
     let by_signal = criteria.condition.map(|condition| signal_sample(facts, condition));
     let by_load = criteria
         .thresholds
-        .map(|thresholds| load_sample(facts, guest, thresholds, previous, min_sent_rate));
+        .map(|thresholds| load_sample(guest, figures, thresholds, min_sent_rate));
     // Right after a start, PVE does not report all measurements of a guest yet. So during that time
     // only a sample that shows load is kept.
     let by_load =
@@ -489,24 +500,38 @@ fn signal_sample(facts: &Facts<'_>, condition: &Condition) -> LoadSample {
     }
 }
 
-fn load_sample(
+/// The load of a guest in this observation. `None` if PVE reports none, or that of a copy.
+/// `previous` is its record after the last observation.
+fn guest_figures(
     facts: &Facts<'_>,
     guest: Guest<'_>,
-    thresholds: Thresholds,
     previous: &LoadRecord,
-    min_sent_rate: Option<u64>,
-) -> LoadSample {
+) -> Option<LoadFigures> {
     let is_unseen = matches!(guest.phase, GuestPhase::Unreported | GuestPhase::OutOfReach);
     if is_unseen || is_being_copied(facts, guest) {
-        return LoadSample::Unmeasured;
+        return None;
     }
-    let Some(cpu) = guest.cpu else { return LoadSample::Unmeasured };
 
     let may_include_a_copy = previous.sample == LoadSample::Unmeasured
         || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
     let traffic = if may_include_a_copy { None } else { guest.traffic };
-    let rate = traffic.and_then(|traffic| traffic.bytes_per_second);
-    let sent = traffic.and_then(|traffic| traffic.sent_per_second);
+    Some(LoadFigures {
+        cpu: guest.cpu?,
+        bytes_per_second: traffic.and_then(|traffic| traffic.bytes_per_second),
+        sent_per_second: traffic.and_then(|traffic| traffic.sent_per_second),
+    })
+}
+
+fn load_sample(
+    guest: Guest<'_>,
+    figures: Option<LoadFigures>,
+    thresholds: Thresholds,
+    min_sent_rate: Option<u64>,
+) -> LoadSample {
+    let Some(LoadFigures { cpu, bytes_per_second: rate, sent_per_second: sent }) = figures else {
+        return LoadSample::Unmeasured;
+    };
+
     let sends = sent.zip(min_sent_rate).is_some_and(|(sent, least)| sent >= least);
     if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
@@ -524,24 +549,24 @@ fn is_being_copied(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     is_replicated || guest.locked_by_backup() || guest.locked_by_migration()
 }
 
-/// The present sample of a host's own load. Unlike that of a guest, any load counts as use at once,
-/// and so does an unknown load.
+/// The present sample of a host's own load, and its figures. Unlike that of a guest, any load counts
+/// as use at once, and so does an unknown load.
 fn host_sample(
     facts: &Facts<'_>,
     activity: &GuestActivity,
     host: &HostName,
     idle: Idle,
-) -> LoadSample {
+) -> (LoadSample, Option<LoadFigures>) {
     // A drain itself loads the processors.
     if facts.is_leaving(host) || !facts.seen.is_member(host) {
-        return LoadSample::Unmeasured;
+        return (LoadSample::Unmeasured, None);
     }
     if facts.ledger.host(host).ready.is_none_or(|ready| facts.now < ready + BUSY_STARTING_FOR) {
-        return LoadSample::Quiet;
+        return (LoadSample::Quiet, None);
     }
 
     let Some(cpu) = facts.seen.hosts.get(host).and_then(|host| host.cpu) else {
-        return LoadSample::Use;
+        return (LoadSample::Use, None);
     };
     let guest_millicores: u64 = facts
         .guests_on(host)
@@ -549,10 +574,11 @@ fn host_sample(
         .filter_map(|guest| guest.cpu)
         .map(|cpu| cpu.used_millicores)
         .sum();
-    let used_millicores = cpu.used_millicores.saturating_sub(guest_millicores);
+    let cpu = Cpu { used_millicores: cpu.used_millicores.saturating_sub(guest_millicores), ..cpu };
 
-    let share = load::share(Cpu { used_millicores, ..cpu });
-    if idle_thresholds(idle).is_load(share, 0.0) { LoadSample::Use } else { LoadSample::Quiet }
+    let is_load = idle_thresholds(idle).is_load(load::share(cpu), 0.0);
+    let sample = if is_load { LoadSample::Use } else { LoadSample::Quiet };
+    (sample, Some(LoadFigures { cpu, bytes_per_second: None, sent_per_second: None }))
 }
 
 /// Whether the load of a guest is subtracted from that of its host. It is if the guest's rule

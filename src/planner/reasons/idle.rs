@@ -4,8 +4,8 @@
 //! it sleeps early: its windows and leases end, except leases with an explicit end.
 
 use jiff::Timestamp;
-use spot_messages::{about, coded};
-use spot_model::{HostName, LoadRecord};
+use spot_messages::{ReasonCode, about, coded};
+use spot_model::{HostName, LoadRecord, Vmid};
 use spot_policy::Idle;
 
 use super::activity::{
@@ -25,25 +25,33 @@ struct HostUse {
     is_active: bool,
     /// When the quiet time after the last use ends, or has ended.
     over_at: Option<Timestamp>,
+    /// The guest whose use lasts longest; `None` if the host's own load lasts at least as long.
+    guest: Option<Vmid>,
 }
 
 impl HostUse {
     fn of(facts: &Facts<'_>, host: &HostName, idle: Idle) -> HostUse {
-        let mut host_use = HostUse { is_active: false, over_at: None };
+        let mut host_use = HostUse { is_active: false, over_at: None, guest: None };
         let Some(ready) = facts.ledger.host(host).ready else { return host_use };
 
-        let host_load = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
+        let host_load =
+            facts.seen.activity.hosts.get(host).map(|record| (None, record, idle.lasts));
         // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
         let guests = facts.guests_on(host).filter_map(|guest| {
             let record = without_sending(&facts.seen.activity, guest.vmid)?;
-            Some((record, quiet_for(facts, guest).max(idle.lasts)))
+            Some((Some(guest.vmid), record, quiet_for(facts, guest).max(idle.lasts)))
         });
 
-        for (record, quiet_for) in host_load.into_iter().chain(guests) {
+        let mut longest = UseState::Uncertain;
+        for (guest, record, quiet_for) in host_load.into_iter().chain(guests) {
             let last_use = record.last_use.filter(|last| *last >= ready);
             let state = load::state(&LoadRecord { last_use, ..*record }, quiet_for, facts.now);
             host_use.is_active |= state == UseState::Active;
             host_use.over_at = host_use.over_at.max(last_use.map(|last| last + quiet_for));
+            if state > longest {
+                longest = state;
+                host_use.guest = guest;
+            }
         }
 
         host_use
@@ -62,7 +70,15 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since);
     let lasts = until.is_none_or(|until| facts.now < until);
-    (lasts && !is_sent_off).then_some(Reason { until, ..reason })
+    (lasts && !is_sent_off).then_some(Reason { until, used_guest: host_use.guest, ..reason })
+}
+
+/// Whether `reason` is the load of a host that none of its guests accounts for.
+pub fn is_own_load(reason: &Reason) -> bool {
+    reason.source == ReasonSource::Use
+        && reason.code == ReasonCode::AtWork
+        && reason.used_guest.is_none()
+        && reason.guests == GuestScope::None
 }
 
 /// When `lease` ends at the earliest if `host` is idle. `None` if idleness does not end it.

@@ -209,7 +209,7 @@ pub fn while_in_use(
         UseState::Uncertain | UseState::Unused => return None,
     };
 
-    let reason = Reason::new(ReasonSource::Use, text, since);
+    let reason = Reason { used_guest: Some(vmid), ..Reason::new(ReasonSource::Use, text, since) };
     (facts.now < limit).then_some(Reason { until, latest_end: Some(limit), ..reason })
 }
 

@@ -47,7 +47,7 @@ impl Thresholds {
 }
 
 /// The share of the processors that is busy.
-pub(super) fn share(cpu: Cpu) -> f64 {
+pub fn share(cpu: Cpu) -> f64 {
     cpu.used_millicores as f64 / (f64::from(cpu.cores.max(1)) * 1000.0)
 }
 

@@ -14,8 +14,10 @@ pub struct Reason {
     pub since: Timestamp,
     /// `None`: until its cause ends.
     pub until: Option<Timestamp>,
-    /// When the use of a guest stops counting at the latest. It is only shown.
+    /// When the use of a guest stops counting at the latest. It is only reported.
     pub latest_end: Option<Timestamp>,
+    /// The guest whose use this reason is. It is only reported.
+    pub used_guest: Option<Vmid>,
     pub guests: GuestScope,
 }
 
@@ -151,6 +153,7 @@ impl Reason {
             since,
             until: None,
             latest_end: None,
+            used_guest: None,
             guests: GuestScope::None,
         }
     }

@@ -367,6 +367,14 @@ impl GuestView {
         (!signs.is_empty()).then(|| format!("It counts as in use {signs}."))
     }
 
+    /// What shows that this guest is in use: `is in use: 18 % CPU (busy from 10 %)`. `None` if it is
+    /// not, or if no load has been measured.
+    pub fn use_evidence(&self) -> Option<String> {
+        let in_use = self.in_use?;
+        let state = if in_use.over_at.is_some() { "was in use a moment ago" } else { "is in use" };
+        Some(format!("{state}: {}", in_use.evidence()?))
+    }
+
     /// Whether it ran when its host was lost, and nobody knows whether it still does.
     pub fn is_out_of_reach(&self) -> bool {
         self.stop_record.as_ref().is_some_and(|stop| stop.out_of_reach)

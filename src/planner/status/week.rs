@@ -12,7 +12,7 @@ mod use_end;
 
 use std::time::Duration;
 
-pub use cause::on_cause;
+pub use cause::{cause_for_block, cause_for_reason, on_cause};
 pub use hours::{HostHours, PowerOffTime, time_words};
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;

@@ -39,6 +39,11 @@ pub(super) fn section(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                 section.card aria-labelledby="guests-title" {
                     h2 id="guests-title" { "Guests" }
                     (shortened(ctx, host, SHOWN_ON_PAGE, rows))
+                    @for guest in on_host(ctx, host) {
+                        @if let Some(evidence) = guest.use_evidence() {
+                            p.small { (ctx.guest(guest.vmid)) " " (evidence) "." }
+                        }
+                    }
                 }
             }
         }

@@ -44,7 +44,8 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     for (command, words) in [
         (&["status"][..], "jellyfin (201, in use)"),
         (&["status"], "nas (200, needed by jellyfin)"),
-        (&["why", "jellyfin"], "It is in use."),
+        (&["why", "jellyfin"], "It is in use: 40 % CPU (busy from 10 %)."),
+        (&["why", "host2"], "jellyfin is in use: 40 % CPU (busy from 10 %)"),
         (&["why", "nas"], "It is needed by"),
     ] {
         let (_, out, err) = home.spot(command);
@@ -53,7 +54,11 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
 
     assert!(request(page, "GET", "/").contains("(in use)"));
     let shown = request(page, "GET", "/host/host2");
-    for words in ["in use", "Needs</dt><dd>nas", "Needed by</dt><dd>jellyfin"] {
+    for words in [
+        "jellyfin is in use: 40 % CPU (busy from 10 %)",
+        "Needs</dt><dd>nas",
+        "Needed by</dt><dd>jellyfin",
+    ] {
         assert!(shown.contains(words), "{words}: {shown}");
     }
 }

@@ -137,6 +137,11 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
         let sentence = console.localised(&escaped(&next.sentence));
         lines.push(format!("from {}, {sentence}", console.when(next.from)));
     }
+
+    let guests = status.guests.iter().filter(|guest| guest.host == host.name);
+    lines.extend(guests.filter_map(|guest| {
+        Some(format!("{} {}", console.guest(guest.vmid), guest.use_evidence()?))
+    }));
     lines.iter().map(|line| console.paragraph("  ", "    ", line)).collect()
 }
 

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_model::Vmid;
+use spot_messages::list;
+use spot_model::{LoadFigures, LoadSample, Vmid};
 
 use crate::plan::context::PlanContext;
-use crate::reasons::activity::{sending_threshold, thresholds, use_state};
+use crate::reasons::activity::{load_record, sending_threshold, thresholds, use_state};
 use crate::reasons::in_use::limit_after_lease;
-use crate::reasons::load::UseState;
+use crate::reasons::load::{UseState, share};
 
 /// The use of one guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -28,6 +29,64 @@ pub struct GuestUse {
     /// The same for what it sends over the network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent_bytes_per_second: Option<u64>,
+    /// Its last load that reached one of these thresholds; absent if its signal shows the use.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measured: Option<MeasuredUse>,
+}
+
+/// What a guest in use was measured to draw.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct MeasuredUse {
+    /// The share of its processors that was busy, rounded.
+    pub cpu_percent: u32,
+    /// Its traffic over network cards and disks.
+    pub bytes_per_second: u64,
+    /// The part of that which it sent over the network.
+    pub sent_bytes_per_second: u64,
+}
+
+impl From<LoadFigures> for MeasuredUse {
+    fn from(figures: LoadFigures) -> MeasuredUse {
+        MeasuredUse {
+            cpu_percent: (share(figures.cpu) * 100.0).round() as u32,
+            bytes_per_second: figures.bytes_per_second.unwrap_or(0),
+            sent_bytes_per_second: figures.sent_per_second.unwrap_or(0),
+        }
+    }
+}
+
+impl GuestUse {
+    /// Each measurement that has reached its threshold: `18 % CPU (busy from 10 %)`.
+    pub fn evidence(&self) -> Option<String> {
+        let measured = self.measured?;
+        let reached = |threshold: Option<u64>, rate: u64| {
+            let threshold = threshold.filter(|threshold| rate >= *threshold)?;
+            Some((rate_in_words(rate), rate_in_words(threshold)))
+        };
+
+        let cpu = self
+            .cpu_percent
+            .filter(|threshold| measured.cpu_percent >= *threshold)
+            .map(|from| format!("{} % CPU (busy from {from} %)", measured.cpu_percent));
+        let traffic = reached(self.bytes_per_second, measured.bytes_per_second)
+            .map(|(rate, from)| format!("{rate} of network and disk traffic (busy from {from})"));
+        let sent = reached(self.sent_bytes_per_second, measured.sent_bytes_per_second)
+            .map(|(rate, from)| format!("{rate} sent (busy from {from})"));
+
+        let evidence = list(cpu.into_iter().chain(traffic.or(sent)));
+        (!evidence.is_empty()).then_some(evidence)
+    }
+}
+
+/// A measured rate, rounded: `12 kB/s`, `2.4 MB/s`.
+pub fn rate_in_words(bytes_per_second: u64) -> String {
+    let kilobytes = bytes_per_second.saturating_add(500) / 1_000;
+    if kilobytes < 1_000 {
+        return format!("{kilobytes} kB/s");
+    }
+
+    let tenths = (kilobytes + 50) / 100;
+    format!("{} MB/s", tenths as f64 / 10.0)
 }
 
 /// The guests that are in use. The plan is made again when a use is over or reaches its limit.
@@ -55,9 +114,20 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
         let cpu_percent = thresholds.and_then(|thresholds| thresholds.cpu_percent);
         let bytes_per_second = thresholds.and_then(|thresholds| thresholds.bytes_per_second);
         let sent_bytes_per_second = sending_threshold(ctx, guest);
+        let measured = load_record(ctx, guest)
+            .filter(|record| !matches!(record.sample, LoadSample::Use | LoadSample::Unreadable))
+            .and_then(|record| record.last_load)
+            .map(MeasuredUse::from);
         in_use.insert(
             guest.vmid,
-            GuestUse { over_at, limit, cpu_percent, bytes_per_second, sent_bytes_per_second },
+            GuestUse {
+                over_at,
+                limit,
+                cpu_percent,
+                bytes_per_second,
+                sent_bytes_per_second,
+                measured,
+            },
         );
     }
     in_use

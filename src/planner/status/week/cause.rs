@@ -1,11 +1,11 @@
 //! Attributes the time in which a host is on to one cause, for the report of the week.
 
-use spot_messages::{BlockCode, ReasonCode, Text, text};
+use spot_messages::{BlockCode, ReasonCode, Text, phrase, text};
 use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
 use crate::plan::{MainReason, Plan};
-use crate::reasons::{Blocked, DesiredState, Reason, ReasonSource, ReasonText, blocked};
+use crate::reasons::{Blocked, DesiredState, Reason, ReasonSource, ReasonText, blocked, idle};
 
 /// The cause for which `host` is on now.
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
@@ -50,7 +50,8 @@ fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
     }
 }
 
-fn cause_for_block(block: &Blocked) -> OnCause {
+/// The cause for a `block` against the power-off.
+pub fn cause_for_block(block: &Blocked) -> OnCause {
     let sentence = block.sentence.clone();
     let blocked = cause(OnKind::Blocked, block.code.as_str(), sentence, block.remedy.clone());
     OnCause { guest: block.guest, ..blocked }
@@ -58,7 +59,7 @@ fn cause_for_block(block: &Blocked) -> OnCause {
 
 /// The cause for a `reason`. A sentence that changes from minute to minute is replaced by a fixed
 /// one, so that the hours of the reason add up.
-fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
+pub fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
     let kind = if reason.code == ReasonCode::Ahead { OnKind::Switching } else { reason.kind() };
     let (sentence, remedy) = match (kind, &reason.code) {
         (OnKind::Vote, _) => return vote(),
@@ -75,6 +76,12 @@ fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
             "somebody is connecting to it or to one of its guests".to_owned(),
             text!(WEEK, "change/in_use"),
         ),
+        (OnKind::InUse, _) if let Some(guest) = reason.used_guest => {
+            (phrase!(REASONS, "at_work/guest", guest), text!(WEEK, "change/guest_in_use", guest))
+        }
+        (OnKind::InUse, _) if idle::is_own_load(reason) => {
+            ("its own load is above `idle.below`".to_owned(), text!(WEEK, "change/own_load", host))
+        }
         (OnKind::InUse, _) if reason.source == ReasonSource::Postponed => {
             // This includes the minutes after a backup, in which an idle guest is only watched.
             let sentence = "spot waits for a guest that may still be in use";
@@ -92,7 +99,7 @@ fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
         }
     };
 
-    cause(kind, reason.code.as_str(), sentence, remedy)
+    OnCause { guest: reason.used_guest, ..cause(kind, reason.code.as_str(), sentence, remedy) }
 }
 
 /// What would shorten the next lease of this kind.
