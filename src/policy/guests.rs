@@ -13,12 +13,12 @@ use super::calendar::{Opening, Window};
 use super::condition::CONDITION;
 use super::frame::ParseContext;
 use super::in_use::{IN_USE, InUse, UseSettings};
-use super::keys::{Notation, Section, WrittenKeys, section};
+use super::keys::{Notation, Section, section};
 use super::needs::{NEEDED_GUESTS, NeededGuest, SERVED_STORAGES};
 use super::notations::{FLAG, HOSTS, LENGTH, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
 use super::windows::WINDOWS;
-use super::{Condition, LocalDisks, OrElse, Otherwise, scalars};
+use super::{Condition, LocalDisks, OrElse, Otherwise, WrittenRule, scalars};
 use crate::describe::{Describe, Keyword, impl_describe};
 
 section! {
@@ -73,7 +73,7 @@ section! {
         /// on whatever host is on. No host is woken for these windows.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
         + edges: crate::window_cache::WindowCache;
-        + written: WrittenKeys;
+        + written: WrittenRule;
     }
 }
 
@@ -200,8 +200,6 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Op
     let fields = reader.fields(at, GuestRule::KEYS)?;
     ctx.placed = Default::default();
     let mut rule = GuestRule::take(reader, &fields, ctx);
-    rule.written =
-        WrittenKeys(GuestRule::KEYS.iter().copied().filter(|key| fields.has(key)).collect());
     report_contradictions(reader, &fields, &rule);
 
     if !fields.has("otherwise") {
@@ -213,6 +211,9 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Op
     }
 
     let place = fields.given("match").map_or_else(|| fields.place(), |at| at.key_place());
+    let mark = reader.mark(&place);
+    rule.written = WrittenRule::new(format!("{}:{}", mark.file, mark.line), &fields);
+
     let needs = fields.given("needs").map(|at| at.place());
     Some(GuestDraft { rule, place, needs, prefer: std::mem::take(&mut ctx.placed.hosts) })
 }

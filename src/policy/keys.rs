@@ -33,17 +33,6 @@ pub(super) trait Section: Default {
     fn values(&self) -> Vec<(&'static str, String)>;
 }
 
-/// The keys that a mapping has in its file, also those that only repeat their default.
-#[derive(Clone, Debug, Default)]
-pub struct WrittenKeys(pub Vec<&'static str>);
-
-/// Writing out a default changes nothing.
-impl PartialEq for WrittenKeys {
-    fn eq(&self, _: &WrittenKeys) -> bool {
-        true
-    }
-}
-
 /// A key with another value than before, in the words of [`Describe`](crate::describe::Describe).
 pub(super) struct KeyChange {
     pub key: &'static str,

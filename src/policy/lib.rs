@@ -44,6 +44,7 @@ pub mod votes;
 mod when_full;
 mod window_cache;
 mod windows;
+mod written_rule;
 pub mod zones;
 
 use std::cmp::Reverse;
@@ -66,6 +67,7 @@ pub use rest_when::RestWhen;
 pub use rules::{ForBackups, Rule};
 use spot_model::{BackupRun, GuestKind, HostName, ObservedGuest, Vmid};
 pub use when_full::WhenFull;
+pub use written_rule::WrittenRule;
 
 /// The tag in PVE for which the setup writes a rule that shuts a guest down with its host.
 pub const STOP_TAG: &str = "spot-stop";

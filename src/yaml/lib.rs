@@ -7,6 +7,7 @@
 //! accepted here, for all files alike.
 
 pub mod diagnostic;
+pub mod flow;
 mod lookalikes;
 pub mod reader;
 pub mod scalars;

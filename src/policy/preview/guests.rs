@@ -153,8 +153,7 @@ fn changed_settings(before: &GuestRule, after: &GuestRule) -> String {
 
 /// Every key that a new rule has in its file. `otherwise` always applies, so it is always named.
 fn describe(rule: &GuestRule) -> String {
-    let is_listed =
-        |key: &str| key == "otherwise" || (key != "match" && rule.written.0.contains(&key));
+    let is_listed = |key: &str| key == "otherwise" || (key != "match" && rule.written.has(key));
     let settings: Vec<String> = rule
         .values()
         .into_iter()
