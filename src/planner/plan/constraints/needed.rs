@@ -85,7 +85,10 @@ fn needed_by(
 
     match interruption {
         Interruption::Restart => blocked.intrinsic(),
-        Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => blocked.lasting(),
+        Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => {
+            let remedy = phrase!(CAUSES, "remedy/needed", user = user.vmid, vmid = guest.vmid);
+            blocked.remedy(remedy).lasting()
+        }
         Interruption::Drain | Interruption::Shutdown => blocked.temporary(),
     }
 }
