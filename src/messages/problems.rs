@@ -139,11 +139,12 @@ impl BlockCode {
 
             // Blocks that matter only if they last.
             Unproven => warning(Holds, WASTES_POWER_FOR).until(CardWorks).with(&[KeepsOn]),
-            BackupRunning | ReplicationRunning | ServesBackups | TaskRunning => {
-                MINOR.with(&[KeepsOn, AwaitsTask])
-            }
-            BackupSoon | BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, IntendedWait]),
-            Ceph | Ha | Unread => MINOR.with(&[KeepsOn]),
+            BackupRunning | ServesBackups => MINOR.with(&[KeepsOn, AwaitsTask, ExcusesSleep]),
+            ReplicationRunning | TaskRunning => MINOR.with(&[KeepsOn, AwaitsTask]),
+            BackupSoon => MINOR.with(&[KeepsOn, IntendedWait, ExcusesSleep]),
+            BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, IntendedWait]),
+            Ceph => MINOR.with(&[KeepsOn, ExcusesSleep]),
+            Ha | Unread => MINOR.with(&[KeepsOn]),
             Door | Evidence | FrozenUnknown | GuestCannotCome | GuestLocked | KnockUnread
             | Maintenance | NoOff | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost
             | Unwatched | WayUnknown => MINOR,
@@ -156,14 +157,14 @@ impl BlockCode {
             RestInVain => MINOR.with(&[KeepsOn, Retried]),
             ServesQnetd | SpotStay => MINOR.with(&[KeepsOn, Lasting, IntendedOn]),
             StillNeeded => MINOR.with(&[Need]),
-            VotesShort => MINOR.with(&[KeepsOn, Lasting, IntendedWait]),
+            VotesShort => MINOR.with(&[KeepsOn, Lasting, IntendedWait, ExcusesSleep]),
 
             // These end by themselves or are intended. `HostMissing` is sent as `HostLost`.
             Busy => SILENT.with(&[KeepsOn]),
             GuestCopy | HostFrozen | HostMissing | OffWhileEmptied => SILENT,
             MinOff | NotSilentYet | Quiet => SILENT.with(&[IntendedOff]),
-            MinOn => SILENT.with(&[IntendedWait]),
-            CephRecovery | ZfsScan => SILENT.with(&[KeepsOn, IntendedWait]),
+            MinOn => SILENT.with(&[IntendedWait, ExcusesSleep]),
+            CephRecovery | ZfsScan => SILENT.with(&[KeepsOn, IntendedWait, ExcusesSleep]),
 
             // A refusal of the safety check, or a code from another version of `spot`.
             Other(_) => MINOR,
@@ -415,6 +416,8 @@ pub enum Flag {
     IntendedWait,
     /// The same, unless the task that it waits for hangs.
     AwaitsTask,
+    /// The owner has chosen it or the cluster needs it, so no sleep counts as missed because of it.
+    ExcusesSleep,
     /// The owner has chosen that the host does not sleep.
     IntendedOn,
     /// A person or the policy keeps the host off although it has a reason to be on.

@@ -11,6 +11,7 @@ mod drained_starts;
 mod expected;
 mod faults;
 mod losses;
+mod missed_sleeps;
 mod monitors;
 mod power_cuts;
 mod proof;
@@ -30,6 +31,7 @@ use faults::is_fault;
 pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
 use losses::Loss;
+use missed_sleeps::{MissedSleeps, SleepRecords};
 pub use monitors::{MonitorAnswer, monitor_answer};
 use proof::Ending;
 use renewal::ReportedCauses;
@@ -184,6 +186,7 @@ impl TrackedProblem {
 struct SavedProblems {
     tracked: Vec<TrackedProblem>,
     counts: SymptomCounts,
+    sleeps: SleepRecords,
 }
 
 impl SavedProblems {
@@ -204,6 +207,7 @@ pub fn remembered(journal: &Journal) -> Vec<Problem> {
 pub struct ProblemList {
     tracked: BTreeMap<AlertKey, TrackedProblem>,
     counts: SymptomCounts,
+    sleeps: MissedSleeps,
     /// The problems that cannot end in this turn, because the observation lacks the answer that
     /// would show them.
     unjudged: Vec<BlockCode>,
@@ -221,7 +225,7 @@ pub struct ProblemList {
     unreachable: Vec<HostName>,
     /// The state at the last write to the journal. The list is written again when it differs from
     /// this.
-    saved: (Vec<Revision>, SymptomCounts),
+    saved: (Vec<Revision>, SymptomCounts, missed_sleeps::Revision),
 }
 
 /// The parts of a problem whose change is worth a write to the journal.
@@ -238,10 +242,11 @@ struct Revision {
 impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
     pub(crate) fn resumed(journal: &Journal, alive: Option<Timestamp>, now: Timestamp) -> Self {
-        let SavedProblems { tracked, counts } = SavedProblems::read(journal);
+        let SavedProblems { tracked, counts, sleeps } = SavedProblems::read(journal);
         let tracked =
             tracked.into_iter().map(|tracked| ((&tracked.problem).into(), tracked)).collect();
-        let mut list = ProblemList { tracked, counts, ..Self::default() };
+        let sleeps = MissedSleeps::resumed(sleeps, alive);
+        let mut list = ProblemList { tracked, counts, sleeps, ..Self::default() };
         list.saved = list.revisions();
 
         let is_quick_restart = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
@@ -371,7 +376,7 @@ impl ProblemList {
 
         let mut reported_causes =
             known.map(|known| known.reported_causes.clone()).unwrap_or_default();
-        if reported_causes.has_new_cause(&problem, status.at) {
+        if reported_causes.has_new_cause(&problem, cause.as_ref(), status.at) {
             problem.raised = Some(status.at);
         }
 
@@ -443,7 +448,11 @@ impl ProblemList {
                 tracked.proof
             };
 
-            let ending = proof::ending(proof, tracked, status, stopped);
+            let ending = if self.sleeps.has_solved(&tracked.problem, tracked.last_found) {
+                Some(Ending::Solved)
+            } else {
+                proof::ending(proof, tracked, status, stopped)
+            };
             tracked.ended = ending.map(|how| Ended { at: status.at, how });
         }
     }
@@ -540,7 +549,7 @@ impl ProblemList {
         })
     }
 
-    fn revisions(&self) -> (Vec<Revision>, SymptomCounts) {
+    fn revisions(&self) -> (Vec<Revision>, SymptomCounts, missed_sleeps::Revision) {
         let revisions = self.worth_saving().map(|(key, tracked)| Revision {
             key: key.clone(),
             severity: tracked.problem.severity,
@@ -549,7 +558,7 @@ impl ProblemList {
             day_last_found: tracked.last_found.as_second() / 86_400,
             paused_since: tracked.paused_since,
         });
-        (revisions.collect(), self.counts.completed())
+        (revisions.collect(), self.counts.completed(), self.sleeps.revision())
     }
 
     /// Copies the facts of this turn that decide whether a problem is due or may end, and whether a
@@ -592,7 +601,8 @@ impl ProblemList {
         }
 
         let tracked = self.worth_saving().map(|(_, tracked)| tracked.clone()).collect();
-        let saved = SavedProblems { tracked, counts: self.counts.completed() };
+        let sleeps = self.sleeps.records.clone();
+        let saved = SavedProblems { tracked, counts: self.counts.completed(), sleeps };
         let json = serde_json::to_string(&saved).expect("problems are always JSON");
         // The turn itself reports a journal that cannot be written, and the next one tries again.
         if store.save_problems(&json).is_ok() {
@@ -629,7 +639,9 @@ impl<S: Backend> Service<S> {
             .collect();
         if is_armed && let Some(policy) = policy {
             let outcomes = Outcomes { status, policy, plan, seen, ledger };
-            findings.extend(outcomes.symptoms(&mut self.problems.counts));
+            let ProblemList { counts, sleeps, .. } = &mut self.problems;
+            findings.extend(outcomes.symptoms(counts, sleeps));
+            sleeps.advise_senders(&mut findings, &outcomes);
         }
 
         self.problems.refresh_facts(policy, seen, ledger, status.at);

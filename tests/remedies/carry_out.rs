@@ -4,6 +4,7 @@
 //! the block must stay until the end. Then each command of `spot` and each line of policy in the
 //! remedy, as the status showed it, is applied in a run of its own, and the block must be gone.
 
+mod never_idle;
 mod reading;
 
 use std::cell::RefCell;
@@ -73,6 +74,7 @@ pub fn trials() -> Vec<Trial> {
     };
     let mut trials: Vec<Trial> = file.cases.iter().map(trial).collect();
     trials.push(Trial::test("remedy of every row has a case", move || is_complete(&file)));
+    trials.extend(never_idle::trials());
     trials
 }
 

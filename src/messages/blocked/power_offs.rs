@@ -39,6 +39,11 @@ pub(super) const ROWS: &[Row] = &[
         "`spot history --week` shows what kept it on",
     ),
     (
+        "stays_on_daily/sleeps",
+        "{host} has missed its sleep three times in a row{cause}",
+        "`spot history --week` shows what kept it on",
+    ),
+    (
         "stays_on_daily/guest",
         "{host} has not slept for three days: guest {guest} keeps being started, and is then idle",
         "let whatever starts that guest also shut it down, or give the guest `run` hours in its rule",

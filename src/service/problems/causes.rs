@@ -4,20 +4,21 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_messages::problems::Proof;
+use spot_messages::problems::{Flag, Proof};
 use spot_model::HostName;
 use spot_planner::status::{Problem, Severity};
 
 use super::losses::Loss;
 use super::{RECOVERY_GRACE, TrackedProblem};
-use crate::alerts::AlertKey;
+use crate::alerts::{AlertKey, AlertTopic};
 
 /// The order in which problems are raised: each one after those that may explain it.
 pub(super) fn rank(problem: &Problem) -> u8 {
     if problem.severity == Severity::Remark {
-        return 5;
+        return 6;
     }
     match problem.code {
+        BlockCode::AlwaysSends => 5,
         BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 4,
         BlockCode::GuestWaits => 3,
         BlockCode::HostNotReady => 2,
@@ -71,13 +72,14 @@ pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Time
     // does a host that is not ready because the quorum is lost.
     let may_be_covered = cause.lacks_sender || cause.problem.code == BlockCode::NotReady;
     let is_covered = may_be_covered && cause.explained.is_some() && cause.ended.is_none();
-    (cause.is_open() || is_covered) && explains(cause, &symptom.problem, now)
+    (cause.is_open() || is_covered) && explains(cause, symptom, now)
 }
 
 /// Whether the warning `tracked` explains `symptom`.
-fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool {
+fn explains(tracked: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) -> bool {
     use BlockCode::*;
     let TrackedProblem { problem: cause, cause: quoted, proof, .. } = tracked;
+    let TrackedProblem { problem: symptom, cause: named, .. } = symptom;
     if cause.severity == Severity::Remark {
         return false;
     }
@@ -104,7 +106,17 @@ fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool
         }
         StaysOn | StaysOnDaily => {
             let stops_all = stops_everything || cause.code.stops_all_power_offs();
-            stops_all || (same_host && keeps_its_host_on(tracked, now))
+            let is_same_news = symptom.code == StaysOnDaily
+                && (cause.code == StaysOnDaily || is_reported_by(tracked, named.as_ref()));
+            let is_named = quoted.as_ref().zip(named.as_ref()).is_some_and(is_same_cause);
+            stops_all
+                || (same_host && (is_same_news || is_named || keeps_its_host_on(tracked, now)))
+        }
+        // It would otherwise come and go every day, with the same remedy.
+        AlwaysSends => {
+            let guest = symptom.guest.map(|guest| guest.to_string());
+            cause.code == StaysOnDaily
+                && quoted.as_ref().is_some_and(|quoted| is_use(quoted) && quoted.guest == guest)
         }
         BackupLost => {
             let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
@@ -120,6 +132,32 @@ fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool
     }
 }
 
+/// Whether `warning` is already about the `cause` of missed sleeps. That cause is not found while
+/// the host is wanted, which is when a sleep may turn out to be missed.
+fn is_reported_by(warning: &TrackedProblem, cause: Option<&AlertKey>) -> bool {
+    let Some(cause) = cause else { return false };
+    let own = AlertKey::from(&warning.problem);
+
+    if is_use(cause) {
+        return warning.problem.code == BlockCode::SignalUnread && own.guest == cause.guest;
+    }
+    // Such a warning is raised again by itself when its cause changes.
+    let is_about_a_block = warning.proof == Proof::HostOff && !is_intended_wait(cause);
+    is_about_a_block || is_same_cause((&own, cause))
+}
+
+fn is_same_cause((one, other): (&AlertKey, &AlertKey)) -> bool {
+    one.topic == other.topic && one.guest == other.guest
+}
+
+fn is_use(cause: &AlertKey) -> bool {
+    cause.topic == AlertTopic::Blocked(BlockCode::GuestInUse)
+}
+
+fn is_intended_wait(cause: &AlertKey) -> bool {
+    BlockCode::from(cause.topic.code()).has(Flag::IntendedWait)
+}
+
 /// Whether `cause` explains why its host stays on.
 fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
     use BlockCode::*;
@@ -131,8 +169,11 @@ fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
     }
     match cause.problem.code {
         Unproven => true,
-        NoSender | SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing
-        | BackupStuck => cause.is_found,
+        // A guest that is never idle must not hide an obstacle that comes later.
+        StaysOnDaily => cause.is_found && !cause.cause.as_ref().is_some_and(is_intended_wait),
+        NoSender | SleepUndone | BackupsUnseen | OutageHeld | RightMissing | BackupStuck => {
+            cause.is_found
+        }
         _ => false,
     }
 }

@@ -82,6 +82,9 @@ pub(super) fn ending(
     let is_unchecked = match problem.code {
         BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
         BlockCode::ScrubOverdue | BlockCode::ZfsSuspended => !host.is_some_and(HostView::may_sleep),
+        BlockCode::StaysOnDaily => host.is_some_and(|host| {
+            host.always_on() || (host.should_be_off() && is_kept_on_by_policy(host, status))
+        }),
         BlockCode::RebootLoop => host.is_some_and(|host| host.draining || host.frozen),
         _ => false,
     };

@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
 use spot_planner::status::Problem;
 
+use crate::alerts::{AlertKey, AlertTopic};
+
 /// A new cause is reported once it has lasted this long. A host whose last obstacle was removed is
 /// off sooner.
 const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
@@ -26,12 +28,23 @@ pub(super) struct ReportedCauses {
 
 impl ReportedCauses {
     /// Follows a problem that is found in this turn, and returns whether to raise it again.
-    pub(super) fn has_new_cause(&mut self, problem: &Problem, now: Timestamp) -> bool {
+    pub(super) fn has_new_cause(
+        &mut self,
+        problem: &Problem,
+        cause: Option<&AlertKey>,
+        now: Timestamp,
+    ) -> bool {
         if !matches!(problem.code, BlockCode::StaysOn | BlockCode::StaysOnDaily) {
             return false;
         }
 
-        let remedy = problem.remedy.to_string();
+        // The remedy for a use has measured figures, which differ from night to night.
+        let remedy = match cause {
+            Some(AlertKey { topic: AlertTopic::Blocked(BlockCode::GuestInUse), guest, .. }) => {
+                format!("the use of {}", guest.as_deref().unwrap_or("the host"))
+            }
+            Some(_) | None => problem.remedy.to_string(),
+        };
         if problem.raised.is_none() {
             self.remedies = vec![remedy];
             return false;

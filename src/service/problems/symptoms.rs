@@ -15,6 +15,7 @@ use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status
 use spot_policy::Policy;
 
 use super::counts::SymptomCounts;
+use super::missed_sleeps::MissedSleeps;
 use crate::alerts::{Alert, block_alert};
 
 /// Added to `boot_within`, so that the warning about a failed wake, which says more, comes first.
@@ -39,11 +40,13 @@ pub(super) struct Outcomes<'a> {
 }
 
 impl Outcomes<'_> {
-    pub fn symptoms(&self, counts: &mut SymptomCounts) -> Vec<Alert> {
+    pub fn symptoms(&self, counts: &mut SymptomCounts, sleeps: &mut MissedSleeps) -> Vec<Alert> {
+        let missed_sleeps = sleeps.follow(self);
+
         let mut found = Vec::new();
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
-            found.extend(self.stays_on(host, counts));
+            found.extend(self.stays_on(host, counts, sleeps));
             found.extend(self.kept_on_by_possible_use(host));
             found.extend(self.stuck_backup(host));
             found.extend(self.kept_on_by_idle_guest(host, counts));
@@ -58,6 +61,10 @@ impl Outcomes<'_> {
         for (door, guest) in counts.doors_woken_in_vain(self.status, self.ledger) {
             found.extend(self.alert(blocked!("door_unused", door, guest), None));
         }
+
+        // An hour that is lost every day is the same problem, of which the missed sleeps say more.
+        found.retain(|alert| missed_sleeps.iter().all(|missed| missed.key != alert.key));
+        found.extend(missed_sleeps);
         found
     }
 
@@ -88,7 +95,12 @@ impl Outcomes<'_> {
         self.alert(blocked!("guest_waits/down", guest, host, cause = quoted(block)), block)
     }
 
-    fn stays_on(&self, view: &HostView, counts: &mut SymptomCounts) -> Vec<Alert> {
+    fn stays_on(
+        &self,
+        view: &HostView,
+        counts: &mut SymptomCounts,
+        sleeps: &mut MissedSleeps,
+    ) -> Vec<Alert> {
         let host = &view.name;
         let stuck =
             self.plan.reports.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
@@ -113,10 +125,15 @@ impl Outcomes<'_> {
             .map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
         let block = block.as_ref().or(view.holds.iter().find(|block| block.code.keeps_on()));
+        let block = match block {
+            Some(wait) if self.is_intended_wait(view, wait) => self.lasting_obstacle(view),
+            Some(_) | None => block,
+        };
         let cause = quoted(block);
 
         let mut symptoms = vec![blocked!("stays_on", host, cause)];
         if is_daily {
+            sleeps.note_late(view);
             symptoms.push(blocked!("stays_on_daily", host, cause));
         }
         symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
@@ -132,6 +149,7 @@ impl Outcomes<'_> {
         let block = *uses.first()?;
         if !view.should_be_off()
             || !other_waits.is_empty()
+            || self.lasting_obstacle(view).is_some()
             || is_kept_on_by_policy(view, self.status)
         {
             return None;
@@ -185,10 +203,17 @@ impl Outcomes<'_> {
         self.alert(blocked!("stays_on_daily/guest", host, guest), None)
     }
 
-    /// Whether the policy keeps a host on, or has it wait for something before its power-off.
+    /// Whether the policy keeps a host on, or has it wait for something after which it goes off.
     fn is_on_by_choice(&self, host: &HostView) -> bool {
-        is_kept_on_by_policy(host, self.status)
-            || host.holds.iter().any(|block| self.is_intended_wait(host, block))
+        let waits = host.holds.iter().any(|block| self.is_intended_wait(host, block));
+        is_kept_on_by_policy(host, self.status) || (waits && self.lasting_obstacle(host).is_none())
+    }
+
+    /// What would still keep a host on when all that it waits for has ended.
+    fn lasting_obstacle<'h>(&self, host: &'h HostView) -> Option<&'h BlockView> {
+        host.holds.iter().find(|block| {
+            block.code.keeps_on() && block.code.is_lasting() && !self.is_intended_wait(host, block)
+        })
     }
 
     /// Whether the owner wants a power-off to wait for `block`.

@@ -1,0 +1,334 @@
+//! Counts the sleeps that one host has missed in a row, and the hours that each cause has cost.
+//!
+//! A *night* begins when the sleep of a host is due, at whatever time of day, and ends when the host
+//! is off or wanted again. Its sleep is missed if a wait runs to its limit, if a cause still holds
+//! when the host is wanted again, or if the host stays on for 24 hours.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::BlockCode;
+use spot_messages::problems::Flag;
+use spot_model::Vmid;
+use spot_planner::ledger::{OnCause, OnKind, SHORTEST_SLEEP};
+
+use super::demand::{Demand, Obstacle, Use, Want};
+use super::loads::LoadPattern;
+
+/// The owner is warned when a host has missed this many sleeps in a row.
+const MISSED_IN_A_ROW: usize = 3;
+/// Each such time for which a host is kept on counts as a missed sleep.
+const WHOLE_DAY: Duration = Duration::from_hours(24);
+/// A sleep that is due within this time of a missed one belongs to the same night, unless a window
+/// lies between them. A request or a backup may have split that night.
+const SAME_NIGHT_WITHIN: Duration = Duration::from_hours(20);
+/// A block disappears from the plan while its answers are read again. It still holds for this long.
+const BLOCK_HOLDS_FOR: Duration = Duration::from_mins(10);
+
+/// One turn, as far as it concerns one host. In its functions, no guest stands for the host itself.
+pub(super) struct Turn<'a> {
+    pub now: Timestamp,
+    /// The time since the previous turn.
+    pub elapsed: Duration,
+    pub demand: Demand,
+    pub use_of: &'a dyn Fn(Option<Vmid>) -> Use,
+    /// The `at_most` that the owner has set for a guest.
+    pub at_most: &'a dyn Fn(Vmid) -> Option<Duration>,
+    pub load_of: &'a dyn Fn(Option<Vmid>) -> Option<LoadPattern>,
+}
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct HostNights {
+    night: Option<Night>,
+    /// A night that has ended while a use paused. Its sleep is missed if that use goes on.
+    undecided: Option<Night>,
+    /// What the last sleeps that were missed in a row have cost, the oldest first.
+    missed: Vec<Vec<Cost>>,
+    last_missed: Option<Timestamp>,
+    /// When the last night with a lost sleep began, unless a window has been open since.
+    lost_night: Option<Timestamp>,
+    /// When the last night began whose sleep was reported as late.
+    late_night: Option<Timestamp>,
+    slept_on_time: Option<Timestamp>,
+    /// How long the host has waited for each guest with `at_most` since it last slept on time.
+    waited: BTreeMap<Vmid, Duration>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct Night {
+    began: Timestamp,
+    stage: Stage,
+    /// How long the host has been kept on without an excuse, since it last missed a sleep.
+    kept_on: Duration,
+    costs: Vec<Cost>,
+    /// What keeps the host on now, each with the time at which it was last seen.
+    obstacles: Vec<(Obstacle, Timestamp)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Stage {
+    /// The sleep may still be on time, or be missed.
+    Open,
+    /// The sleep is lost, and must not count a second time.
+    Lost,
+    /// A whole day has counted as a missed sleep. The rest is another night if it is long enough.
+    AfterWholeDay,
+}
+
+/// The time for which one cause has kept a host on.
+#[derive(Clone, Serialize, Deserialize)]
+struct Cost {
+    cause: OnCause,
+    time: Duration,
+    /// For a use: how the load had behaved when the sleep was missed.
+    load: Option<LoadPattern>,
+}
+
+/// What of [`HostNights`] is worth a write to the journal when it changes.
+#[derive(PartialEq)]
+pub(super) struct Revision {
+    missed: usize,
+    times: [Option<Timestamp>; 4],
+    night: Option<(Stage, usize)>,
+    is_undecided: bool,
+    whole_hours: u64,
+}
+
+impl HostNights {
+    pub fn revision(&self) -> Revision {
+        let kept_on = self.night.iter().map(|night| night.kept_on);
+        let counted: Duration = kept_on.chain(self.waited.values().copied()).sum();
+        Revision {
+            missed: self.missed.len(),
+            times: [self.last_missed, self.lost_night, self.late_night, self.slept_on_time],
+            night: self.night.as_ref().map(|night| (night.stage, night.obstacles.len())),
+            is_undecided: self.undecided.is_some(),
+            whole_hours: counted.as_secs() / 3600,
+        }
+    }
+
+    pub fn slept_on_time(&self) -> Option<Timestamp> {
+        self.slept_on_time
+    }
+
+    pub fn forget_present_night(&mut self) {
+        self.night = None;
+        self.undecided = None;
+    }
+
+    pub fn note_late(&mut self) {
+        self.late_night = self.night.as_ref().map(|night| night.began).or(self.late_night);
+    }
+
+    /// The cause that has cost the most hours, if the host has just missed one sleep too many.
+    pub fn cause_to_report(&self, now: Timestamp) -> Option<(&OnCause, Option<&LoadPattern>)> {
+        if self.missed.len() < MISSED_IN_A_ROW || self.last_missed? + WHOLE_DAY <= now {
+            return None;
+        }
+
+        let costs = || self.missed.iter().flatten();
+        let costs_of = |cause| costs().filter(move |cost| cost.cause.is_same_as(cause));
+        // Of two causes that hold together, the intended wait only follows from the other.
+        let cause = costs().map(|cost| &cost.cause).max_by_key(|cause| {
+            let time: Duration = costs_of(cause).map(|cost| cost.time).sum();
+            (time, !block_code(cause).has(Flag::IntendedWait))
+        })?;
+        Some((cause, costs_of(cause).rev().find_map(|cost| cost.load.as_ref())))
+    }
+
+    pub fn follow(&mut self, turn: &Turn<'_>) {
+        if let Some(mut night) = self.night.take() {
+            if night.has_reached_limit(turn.now) {
+                self.lose(&mut night, turn);
+            }
+            self.night = Some(night);
+        }
+
+        match &turn.demand {
+            Demand::Due { obstacles, is_excused } => self.go_on(obstacles, *is_excused, turn),
+            Demand::Wanted(_) => {
+                if let Some(night) = self.night.take().filter(Night::was_worth_a_sleep) {
+                    self.undecided = Some(night);
+                }
+            }
+            Demand::Asleep => self.fall_asleep(turn.now),
+            // That sleep was not missed, but it does not show that the host would sleep by itself.
+            Demand::SentOff => {
+                if self.night.take().is_some_and(|night| night.stage == Stage::Open) {
+                    self.missed.clear();
+                }
+            }
+            Demand::Unjudged => self.forget_present_night(),
+        }
+
+        self.decide(turn);
+        if matches!(turn.demand, Demand::Wanted(Want::Window)) {
+            self.lost_night = None;
+        }
+    }
+
+    /// Counts one turn in which the sleep is due.
+    fn go_on(&mut self, obstacles: &[Obstacle], is_excused: bool, turn: &Turn<'_>) {
+        let (mut night, elapsed) = match self.night.take() {
+            Some(night) => (night, turn.elapsed),
+            None => (self.new_night(turn.now), Duration::ZERO),
+        };
+        night.update_obstacles(obstacles, is_excused, turn);
+
+        let is_allowed = self.count_allowed_waits(obstacles, elapsed, turn);
+        if !is_excused && !is_allowed {
+            night.count(obstacles, elapsed);
+        }
+        if night.kept_on >= WHOLE_DAY {
+            self.count_missed(&mut night, turn);
+            night.stage = Stage::AfterWholeDay;
+            night.began = turn.now;
+        }
+        self.night = Some(night);
+    }
+
+    fn new_night(&self, now: Timestamp) -> Night {
+        let is_same_night = self.lost_night.is_some_and(|began| now < began + SAME_NIGHT_WITHIN);
+        Night {
+            began: now,
+            stage: if is_same_night { Stage::Lost } else { Stage::Open },
+            kept_on: Duration::ZERO,
+            costs: Vec::new(),
+            obstacles: Vec::new(),
+        }
+    }
+
+    /// Counts the waits for guests with `at_most`, and returns whether one is still within it.
+    fn count_allowed_waits(
+        &mut self,
+        obstacles: &[Obstacle],
+        elapsed: Duration,
+        turn: &Turn<'_>,
+    ) -> bool {
+        let mut is_allowed = false;
+        let uses = obstacles.iter().filter(|obstacle| is_use(&obstacle.cause));
+        for guest in uses.filter_map(|obstacle| obstacle.cause.guest) {
+            let Some(at_most) = (turn.at_most)(guest) else { continue };
+            let waited = self.waited.entry(guest).or_default();
+            *waited += elapsed;
+            is_allowed |= *waited <= at_most;
+        }
+        is_allowed
+    }
+
+    /// Judges a night that has ended because the host is wanted again.
+    fn decide(&mut self, turn: &Turn<'_>) {
+        let Some(mut night) = self.undecided.take() else { return };
+        let state = |(obstacle, _): &(Obstacle, Timestamp)| {
+            if is_use(&obstacle.cause) { (turn.use_of)(obstacle.cause.guest) } else { Use::Active }
+        };
+
+        match night.obstacles.iter().map(state).max() {
+            // A use may still end before the window opens.
+            Some(Use::Active) if !matches!(turn.demand, Demand::Wanted(Want::Soon)) => {
+                self.lose(&mut night, turn);
+            }
+            Some(Use::Active | Use::Paused) => self.undecided = Some(night),
+            Some(Use::Over) | None => self.missed.clear(),
+        }
+    }
+
+    /// Notes that the sleep of `night` is lost. It counts as missed unless all of it was excused.
+    fn lose(&mut self, night: &mut Night, turn: &Turn<'_>) {
+        let counts = match night.stage {
+            Stage::Open => !night.kept_on.is_zero(),
+            Stage::AfterWholeDay => night.kept_on >= WHOLE_DAY / 2,
+            Stage::Lost => return,
+        };
+        if counts {
+            self.count_missed(night, turn);
+        }
+
+        night.stage = Stage::Lost;
+        self.lost_night = Some(night.began);
+    }
+
+    fn count_missed(&mut self, night: &mut Night, turn: &Turn<'_>) {
+        let mut costs = std::mem::take(&mut night.costs);
+        for cost in costs.iter_mut().filter(|cost| is_use(&cost.cause)) {
+            cost.load = (turn.load_of)(cost.cause.guest);
+        }
+        night.kept_on = Duration::ZERO;
+
+        self.missed.push(costs);
+        self.missed.drain(..self.missed.len().saturating_sub(MISSED_IN_A_ROW));
+        self.last_missed = Some(turn.now);
+    }
+
+    fn fall_asleep(&mut self, now: Timestamp) {
+        if self.night.take().is_none_or(|night| night.stage == Stage::Lost) {
+            return;
+        }
+
+        self.missed.clear();
+        self.waited.clear();
+        // A punctual sleep in the evening shows nothing about one that is late every morning.
+        if self.late_night.is_none_or(|began| began + SAME_NIGHT_WITHIN <= now) {
+            self.slept_on_time = Some(now);
+        }
+    }
+}
+
+impl Night {
+    fn has_reached_limit(&self, now: Timestamp) -> bool {
+        self.obstacles.iter().filter_map(|(obstacle, _)| obstacle.limit).any(|limit| limit <= now)
+    }
+
+    /// Whether the host was kept on for long enough to have slept, in a night that may still count.
+    fn was_worth_a_sleep(&self) -> bool {
+        self.stage != Stage::Lost && self.kept_on >= SHORTEST_SLEEP
+    }
+
+    /// The plan shows no blocks while a backup keeps the host on, so they are taken to hold then.
+    fn update_obstacles(&mut self, present: &[Obstacle], is_excused: bool, turn: &Turn<'_>) {
+        self.obstacles.retain(|(known, seen)| {
+            let still_holds = if is_use(&known.cause) {
+                (turn.use_of)(known.cause.guest) != Use::Over
+            } else {
+                is_excused || turn.now < *seen + BLOCK_HOLDS_FOR
+            };
+            still_holds && present.iter().all(|other| !other.cause.is_same_as(&known.cause))
+        });
+        self.obstacles.extend(present.iter().map(|obstacle| (obstacle.clone(), turn.now)));
+    }
+
+    /// Causes that hold together each get the whole time, because removing one would save nothing.
+    fn count(&mut self, obstacles: &[Obstacle], elapsed: Duration) {
+        if !obstacles.is_empty() {
+            self.kept_on += elapsed;
+        }
+
+        for Obstacle { cause, .. } in obstacles {
+            match self.costs.iter_mut().find(|cost| cost.cause.is_same_as(cause)) {
+                Some(cost) => {
+                    cost.cause.clone_from(cause);
+                    cost.time += elapsed;
+                }
+                None => self.costs.push(Cost { cause: cause.clone(), time: elapsed, load: None }),
+            }
+        }
+    }
+}
+
+/// Whether `cause` is the use of a guest, or the own load of a host.
+pub(super) fn is_use(cause: &OnCause) -> bool {
+    cause.kind == OnKind::InUse
+}
+
+/// The code under which other problems would name this cause.
+pub(super) fn block_code(cause: &OnCause) -> BlockCode {
+    match cause.kind {
+        OnKind::InUse => BlockCode::GuestInUse,
+        OnKind::Guests => BlockCode::GuestNeeded,
+        _ => cause.code.as_str().into(),
+    }
+}

@@ -1,0 +1,157 @@
+//! Follows the remedy for a load that keeps a host on, as the warning prints it.
+//!
+//! Each case runs until its warning is raised. Then the same home runs for three nights with the
+//! changed policy: in the first nobody uses it, in the second the noisy guest is really used, and in
+//! the third a second guest plays quiet music.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::time::Duration;
+
+use libtest_mimic::{Failed, Trial};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use spot_planner::status::Problem;
+use spot_policy::text::{PolicyFile, render};
+use spot_story::play::{CompletedTurn, Hooks, Simulation};
+use spot_story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
+use spot_testkit::files;
+
+use super::reading::{merge, policy_lines};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct CaseFile {
+    base: Value,
+    cases: Vec<Case>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Case {
+    name: String,
+    /// What it changes in the base.
+    story: Value,
+    /// The code of the warning, and what that must say.
+    warning: String,
+    says: Vec<String>,
+    /// A use of guest 200 for which the remedy promises to wait.
+    real_use: Option<Value>,
+}
+
+pub fn trials() -> Vec<Trial> {
+    let path = spot_testkit::root().join("tests/remedies/never_idle.yaml");
+    let text = std::fs::read_to_string(path).expect("the cases can be read");
+    let CaseFile { base, cases } = serde_yaml::from_str(&text).expect("the cases are valid");
+
+    let trial = |mut case: Case| {
+        let mut story = base.clone();
+        merge(&mut story, &case.story);
+        case.story = story;
+        Trial::test(format!("remedy for the load of {}", case.name), move || helps(&case))
+    };
+    cases.into_iter().map(trial).collect()
+}
+
+fn helps(case: &Case) -> Result<(), Failed> {
+    let problems = play(&case.story)?;
+    let warning = problems
+        .iter()
+        .find(|problem| problem.code.as_str() == case.warning)
+        .ok_or_else(|| format!("there is no {} among {problems:#?}", case.warning))?;
+
+    let printed = format!("{}\n{}", warning.sentence, warning.remedy);
+    if let Some(missing) = case.says.iter().find(|words| !printed.contains(words.as_str())) {
+        return Err(format!("`{missing}` is missing in:\n{printed}").into());
+    }
+
+    let mut story = three_nights(case);
+    follow(&warning.remedy, &mut story["policy"])?;
+    let problems = play(&story).map_err(|why| format!("{printed}\ndid not help: {why}"))?;
+    if problems.is_empty() { Ok(()) } else { Err(format!("{printed}\n{problems:#?}").into()) }
+}
+
+/// Changes `policy` as `remedy` says. In every case, the present rule of guest 200 is the first.
+fn follow(remedy: &str, policy: &mut Value) -> Result<(), Failed> {
+    let [line] = &policy_lines(remedy)[..] else {
+        return Err(format!("there is not exactly one thing to paste in: {remedy}").into());
+    };
+
+    if remedy.contains("under `idle` of host2") {
+        merge(&mut policy["hosts"]["host2"]["idle"], line);
+        return Ok(());
+    }
+
+    let rules = policy["guests"].as_array_mut().expect("the base has rules");
+    if remedy.contains("replace the rule at") {
+        rules[0] = line[0].clone();
+    } else if remedy.contains("add this rule above") {
+        rules.insert(0, line[0].clone());
+    } else {
+        return Err(format!("it does not say where the rule goes: {remedy}").into());
+    }
+    Ok(())
+}
+
+/// The story of the case with its idle load, two real uses, and what is expected of the nights.
+fn three_nights(case: &Case) -> Value {
+    let mut story = case.story.clone();
+    let events = story["events"].as_array_mut().expect("the base has events");
+    events.truncate(1);
+    let idle_load = events[0]["load"].clone();
+    let mut expect = vec![json!({ "at": "Mon 23:15", "off": ["host2"] })];
+
+    if let Some(real_use) = &case.real_use {
+        events.push(json!({ "at": "Tue 22:50", "load": real_use }));
+        events.push(json!({ "at": "Wed 00:30", "load": idle_load }));
+        expect.push(json!({ "from": "Tue 22:50", "until": "Wed 00:30", "running": [200] }));
+    }
+    expect.push(json!({ "at": "Wed 01:10", "off": ["host2"] }));
+
+    let second_use = if story["policy"]["hosts"]["host2"].get("idle").is_some() {
+        json!({ "guest": 201, "cpu": "60%", "network": "0 kB/s" })
+    } else {
+        json!({ "guest": 201, "cpu": "1%", "network": "40 kB/s" })
+    };
+    let events = story["events"].as_array_mut().expect("the base has events");
+    events.push(json!({ "at": "Wed 22:50", "load": second_use }));
+    events.push(
+        json!({ "at": "Thu 00:30", "load": { "guest": 201, "cpu": "1%", "network": "0 kB/s" } }),
+    );
+    expect.push(json!({ "from": "Wed 22:50", "until": "Thu 00:30", "running": [201] }));
+    expect.push(json!({ "at": "Thu 01:10", "off": ["host2"] }));
+
+    story["ends"] = "Thu 01:15".into();
+    story["expect"] = expect.into();
+    story
+}
+
+/// The warnings that are listed after the last turn.
+#[derive(Default)]
+struct LastWarnings(RefCell<Vec<Problem>>);
+
+impl Hooks for LastWarnings {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn after_turn(&self, _: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        self.0.replace(turn.report.status().warnings().cloned().collect());
+        lasts
+    }
+}
+
+/// Runs a story, checks its expectations, and returns the warnings at its end.
+fn play(story: &Value) -> Result<Vec<Problem>, String> {
+    let file = PolicyFile { name: "case.yaml".into(), text: story.to_string() };
+    let reading = Story::read(&file, &no_bundles);
+    // A policy that `spot` refuses is only a warning in a story.
+    let story = if reading.faults.is_empty() { reading.story } else { None };
+    let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
+
+    let warnings = Rc::new(LastWarnings::default());
+    let (record, _) = block_on_local(record_beside(&story, &warnings));
+
+    let failed = files::failed(&judge(&story, &record));
+    if failed.is_empty() { Ok(warnings.0.take()) } else { Err(failed.join("\n")) }
+}
