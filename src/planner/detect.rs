@@ -24,6 +24,7 @@ mod out_of_reach;
 mod outcome;
 mod proofs;
 mod quorum_sources;
+pub(crate) mod reboots;
 mod standalone;
 pub(crate) mod usual_hours;
 mod votes;

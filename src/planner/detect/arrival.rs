@@ -24,7 +24,7 @@ use spot_model::{HostName, Tier};
 use spot_policy::HostSettings;
 
 use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage, is_woken_after_boot};
-use super::{BOOT_MARGIN, proofs, watchdog};
+use super::{BOOT_MARGIN, boot_by_wake, proofs, reboots, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
     OffRecord, Pause, RESTART_WITHIN, WAKE_EXPLAINS_BOOT_FOR,
@@ -96,16 +96,22 @@ fn entries_for_returned_witness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry
 }
 
 /// Whether to wait for the uptime of another member. The ledger has that member as running without
-/// a break, but PVE shows no uptime for it yet, so it may have booted too. That would mean an
-/// outage.
+/// a break, but it may have booted too. That would mean an outage.
 fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
     let joined = facts.ledger.host(host).since;
     joined.is_some_and(|joined| facts.now < joined + UPTIME_REPORTED_WITHIN)
-        && facts.seen.hosts.iter().any(|(other, observed)| {
-            let record = facts.ledger.host(other);
-            let seems_to_run_on = record.member && !record.is_boot_undecided();
-            seems_to_run_on && observed.uptime_seconds.is_none() && !facts.seen.is_machine(other)
+        && facts.seen.hosts.keys().any(|other| {
+            !facts.ledger.host(other).is_boot_undecided() && may_have_just_booted(facts, other)
         })
+}
+
+/// Whether a member may have booted although the ledger does not say so. PVE has no uptime of a
+/// host until its first report.
+fn may_have_just_booted(facts: &Facts<'_>, host: &HostName) -> bool {
+    let has_no_uptime =
+        facts.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_none());
+    let is_member_node = facts.ledger.host(host).member && !facts.seen.is_machine(host);
+    (is_member_node && has_no_uptime) || reboots::is_suspected(facts.ledger, facts.seen, host)
 }
 
 /// Whether a power outage explains why `host` went `off` and has `booted` again.
@@ -308,14 +314,11 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
 
 /// Whether the host `always_on` may yet show that an outage took another host `off`.
 fn may_report_outage(facts: &Facts<'_>, always_on: &HostName, off: OffRecord) -> bool {
-    let record = facts.ledger.host(always_on);
-    // It may have just booted: PVE has no uptime of a host until its first report.
-    let has_no_uptime =
-        facts.seen.hosts.get(always_on).is_some_and(|observed| observed.uptime_seconds.is_none());
-    if has_no_uptime && record.member && !facts.seen.is_machine(always_on) {
+    if may_have_just_booted(facts, always_on) {
         return true;
     }
 
+    let record = facts.ledger.host(always_on);
     let Some(own_off) = record.off else { return false };
     // It may still be booting: the first host that is back finds the slower ones lost.
     let was_just_missed =

@@ -4,7 +4,7 @@
 use spot_model::{Answer, BackupJob, ObservationPart, ObservedTask, Question, TaskKind, Vmid};
 
 use super::interruptions::EXPLAINS_STOP_FOR;
-use super::{ChangeDetector, whole_seconds};
+use super::{ChangeDetector, reboots, whole_seconds};
 use crate::ledger::backups::HOST_OUT_OF_REACH;
 use crate::ledger::{Entry, RESTART_WITHIN, STARTALL_BEGINS_WITHIN, StopCause};
 use crate::reasons::{Facts, backup_resume};
@@ -19,6 +19,9 @@ impl ChangeDetector<'_> {
                 continue;
             }
             let Some(ready) = record.ready else { continue };
+            if reboots::is_suspected(&self.ledger, self.seen, host) {
+                continue;
+            }
 
             // A much later task belongs to a boot that the ledger does not have yet.
             let startups = self.seen.tasks.iter().filter(|task| {

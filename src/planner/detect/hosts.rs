@@ -13,7 +13,7 @@ use spot_model::{
     Answer, HostName, ObservedHost, Question, Readiness, SHUTDOWN_AT_MOST, shutdown_began,
 };
 
-use super::{BOOT_MARGIN, ChangeDetector, whole_seconds};
+use super::{BOOT_MARGIN, ChangeDetector, boot_by_wake, reboots, whole_seconds};
 use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
 use crate::reasons::{Facts, outage, storage};
 
@@ -23,9 +23,6 @@ pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
 pub(super) const LONG_UP: Duration = Duration::from_secs(600);
 /// How long a host that came up waits for its storages.
 const STORAGE_TIMEOUT: Duration = Duration::from_secs(180);
-/// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
-/// minutes old.)
-const REBOOT_MARGIN: Duration = Duration::from_secs(600);
 /// For this long after the service has started, a change that it observes may be an old one.
 const JUST_STARTED_FOR: Duration = Duration::from_secs(60);
 /// How far back the shutdown of a host is searched for if nobody saw it leave. PVE's task list
@@ -49,7 +46,7 @@ impl ChangeDetector<'_> {
 
         match (is_member, record.presence()) {
             (true, Presence::On) => {
-                if let Some(booted) = unnoticed_reboot(record, observed, self.at) {
+                if let Some(booted) = reboots::unnoticed(&self.ledger, self.seen, host) {
                     self.note_leave(host, Some(booted));
                     self.note_join(host, Join::NewBoot);
                 }
@@ -379,17 +376,4 @@ impl ChangeDetector<'_> {
                 .flat_map(|policy| policy.guest_rules())
                 .any(|rule| rule.serves.contains(storage))
     }
-}
-
-/// When a host booted whose uptime shows a reboot between two observations. Until the host has
-/// answered itself since it joined, the uptime that PVE reports of it may be an old one.
-fn unnoticed_reboot(
-    record: &HostRecord,
-    observed: &ObservedHost,
-    now: Timestamp,
-) -> Option<Timestamp> {
-    record.answering?;
-    let expected = Duration::from_secs(whole_seconds(now, record.booted?));
-    let uptime = Duration::from_secs(observed.uptime_seconds?);
-    (uptime.saturating_add(REBOOT_MARGIN) < expected).then(|| now - uptime)
 }

@@ -47,6 +47,11 @@ const CASES: &[Case] = &[
         never_says: &["PVE does not back up"],
     },
     Case {
+        story: "no-reboot-is-seen-in-a-clock-step-or-a-bulk-start",
+        says: &["it was shut down from inside"],
+        never_says: &["was lost"],
+    },
+    Case {
         story: "a-forgotten-console-is-reported",
         says: &["more than 6 hours", "close that console"],
         never_says: &[],

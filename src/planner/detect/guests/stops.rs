@@ -11,7 +11,7 @@ use spot_model::{
 
 use super::{FIRST_REPORT_WITHIN, OLD_STATE_SHOWN_FOR};
 use crate::detect::interruptions::EXPLAINS_STOP_FOR;
-use crate::detect::{ChangeDetector, REPORT_KEPT_FOR, usual_hours};
+use crate::detect::{ChangeDetector, REPORT_KEPT_FOR, reboots, usual_hours};
 use crate::ledger::{AttemptKind, Entry, GuestState, LATE_STOP_WITHIN, LastGuestEvent, StopCause};
 use crate::reasons::{Facts, timed};
 
@@ -60,7 +60,7 @@ impl ChangeDetector<'_> {
         // A host without a report may have lost power and booted between two observations.
         let host_has_reported =
             self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
-        if !host_has_reported {
+        if !host_has_reported || reboots::is_suspected(&self.ledger, self.seen, host) {
             return None;
         }
         let why = "it was shut down from inside, or died".to_owned();

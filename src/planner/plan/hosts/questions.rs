@@ -8,7 +8,7 @@ use spot_model::{Answer, BackupJob, DeviceLink, HostName, ObservationPart, Quest
 use spot_policy::{EvidencePolicy, HostSettings};
 
 use super::ways;
-use crate::detect::{READY_TWICE_APART, qdevice_witness};
+use crate::detect::{READY_TWICE_APART, qdevice_witness, reboots};
 use crate::ledger::{CountQDevice, NOTICE_BEFORE_SLEEP, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{PlanContext, StageOutput};
@@ -38,6 +38,8 @@ const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
 const STUCK_HOST_ASKED_EVERY: Duration = Duration::from_secs(300);
 /// How soon a starting host is asked again while one of its requests keeps failing.
 const FAILING_HOST_ASKED_AFTER: Duration = Duration::from_secs(10);
+/// How often a host is asked for its uptime while it is unclear whether it has booted again.
+const UPTIME_READ_EVERY: Duration = Duration::from_secs(10);
 /// A host that is being woken is first asked after this time whether it is up outside the cluster.
 const FIRST_PROBE_DELAY: Duration = Duration::from_secs(60);
 /// How often a host that is not a member is asked whether it is up, after the first time.
@@ -62,6 +64,7 @@ const UNRELIABLE_CARD_READ_EVERY: Duration = Duration::from_secs(540);
 pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     ask_about_votes(ctx);
     ask_about_readiness(ctx);
+    ask_for_uptimes(ctx);
     probe_absent_hosts(ctx);
     read_reports_before_drains(ctx);
     read_pools_before_sleeps(ctx);
@@ -251,6 +254,24 @@ fn ask_about_readiness(ctx: &PlanContext<'_>) {
             {
                 ctx.ask_for_configuration(guest);
             }
+        }
+    }
+}
+
+/// Only its own uptime shows whether a host has booted again soon after its last boot.
+fn ask_for_uptimes(ctx: &PlanContext<'_>) {
+    for host in ctx.seen.hosts.keys() {
+        if !reboots::is_suspected(ctx.ledger, ctx.seen, host) {
+            continue;
+        }
+
+        let question = Question::Readiness(host.clone());
+        if ctx.seen.age(&question).is_none_or(|age| age >= UPTIME_READ_EVERY) {
+            ctx.ask(question);
+            // A question is sent with the next observation, so one is scheduled right away.
+            ctx.set_timer(ctx.now + Duration::from_secs(1));
+        } else {
+            ctx.set_timer(ctx.now + UPTIME_READ_EVERY);
         }
     }
 }
