@@ -10,6 +10,7 @@
 mod arrival;
 mod backup_storages;
 mod backups;
+mod boot_by_wake;
 pub(crate) mod ceph;
 mod effects;
 mod ending;
@@ -45,12 +46,13 @@ use spot_policy::Policy;
 
 pub use self::arrival::{UPTIME_REPORTED_WITHIN, own_outage};
 pub use self::backup_storages::{complete_backup_jobs, has_job_without_storage};
+pub use self::boot_by_wake::SILENT_FOR;
 pub use self::effects::apply;
 pub(crate) use self::effects::{SAME_OUTAGE_WITHIN, TASK_DIED};
 pub use self::hosts::READY_TWICE_APART;
 pub use self::interruptions::Interruptions;
 use self::outcome::{PendingRequest, outcome};
-pub use self::proofs::{SILENT_FOR, wake_failed};
+pub use self::proofs::wake_failed;
 pub use self::quorum_sources::needs_live_quorum;
 pub(crate) use self::quorum_sources::qdevice_witness;
 pub use self::standalone::{LOST_AFTER, complete_standalone};

@@ -6,7 +6,7 @@
 //! 1. It was already on when `spot` first observed it.
 //! 2. It was never off, and only its membership was interrupted.
 //! 3. The watchdog of the HA manager reset it.
-//! 4. `spot` woke it.
+//! 4. `spot` woke it (`boot_by_wake`).
 //! 5. It left by itself and was off for ten minutes or its `boot_within` at most, which is a reboot
 //!    or a short interruption.
 //! 6. The power returned after an outage.
@@ -27,7 +27,7 @@ use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage, is_woken_after_boot};
 use super::{BOOT_MARGIN, boot_by_wake, proofs, reboots, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
-    OffRecord, Pause, RESTART_WITHIN, WAKE_EXPLAINS_BOOT_FOR,
+    OffRecord, Pause, RESTART_WITHIN,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
@@ -256,7 +256,7 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     if watchdog::has_reset(facts, host, booted) {
         return Some(Arrival::Resumed(BootCause::Watchdog));
     }
-    if was_woken(record, off, booted) {
+    if boot_by_wake::was_woken(facts.ledger, host, off, booted) {
         return Some(Arrival::Woken);
     }
 
@@ -288,18 +288,6 @@ fn booted_within_reboot_time(
     booted: Timestamp,
 ) -> bool {
     booted <= off.gone(booted) + facts.reboots_within(host)
-}
-
-/// Whether `spot` sent a wake-up packet, or restored the host's plug, after the host went `off` and
-/// shortly before it `booted`.
-fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
-    // A host that booted before its plug was restored was given its power by somebody else.
-    let restored = record.plug_restored.filter(|at| *at <= booted + BOOT_MARGIN);
-    record
-        .last_wake_packet
-        .into_iter()
-        .chain(restored)
-        .any(|at| at >= off.at && booted <= at + WAKE_EXPLAINS_BOOT_FOR)
 }
 
 /// An always-on host that went off or came up at the same time may still report an outage.

@@ -348,7 +348,10 @@ impl ChangeDetector<'_> {
     fn measured_boot_seconds(&self, host: &HostName) -> Option<u64> {
         let wake = self.ledger.waking(host)?;
         let is_measured = wake.fingerprint.is_some() && self.ledger.is_watched_since(wake.since);
-        (is_measured && !self.was_cut_off_since(host, wake.since))
+        let may_be_button = self.ledger.host(host).booted.is_some_and(|booted| {
+            boot_by_wake::may_be_button_after_failure(&self.ledger, host, booted)
+        });
+        (is_measured && !may_be_button && !self.was_cut_off_since(host, wake.since))
             .then(|| whole_seconds(self.at, wake.since))
     }
 

@@ -1,77 +1,22 @@
 //! Whether `spot` is known to be able to wake a host. A wake that was seen to work is recorded as a
 //! proof, which a failed wake or a change of the wake settings voids.
 
-use std::time::Duration;
-
 use jiff::Timestamp;
 use spot_model::operation::Operation;
 use spot_model::{HostName, WolState};
-use spot_policy::HostSettings;
 
-use super::BOOT_MARGIN;
-use crate::ledger::{Entry, LeaveCause, Presence};
+use super::boot_by_wake;
+use crate::ledger::{Entry, Presence};
 use crate::reasons::{Facts, sender, wake_card};
-
-/// A test wake requires this much silence before the first packet: the host may still have been
-/// shutting down, or booting.
-pub const SILENT_FOR: Duration = Duration::from_secs(60);
-/// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
-const MAX_FIRMWARE_TIME: Duration = Duration::from_secs(360);
-/// The part of `boot_within` that follows the start of the kernel. The remainder is allowed for the
-/// firmware, if that is more than `MAX_FIRMWARE_TIME`.
-const CLUSTER_JOIN_TIME: Duration = Duration::from_secs(240);
-
-/// How soon after the first packet a host starts its kernel, if that packet is what wakes it.
-fn kernel_starts_within(settings: &HostSettings) -> Duration {
-    MAX_FIRMWARE_TIME.max(settings.boot_within.saturating_sub(CLUSTER_JOIN_TIME))
-}
 
 /// The entries that record what is proven by a host that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
-    // A host that was lost while `spot` was not watching may have had a power cut, and have started
-    // when the power returned. That proves nothing.
-    let off = facts.ledger.host(host).off;
-    if off.is_some_and(|off| off.by == LeaveCause::Vanished && off.gone.is_none()) {
-        return Vec::new();
-    }
-
-    // Its wake may have been given up or cancelled while it booted.
-    let ended = facts.ledger.host(host).ended_wakes.possible_causes(booted);
-    let cause = facts
-        .ledger
-        .waking(host)
-        .into_iter()
-        .chain(ended)
-        .find(|wake| is_caused_by(facts, host, wake, booted));
-    let Some(wake) = cause else { return Vec::new() };
+    let Some(wake) = boot_by_wake::proven_wake(facts, host, booted) else { return Vec::new() };
     let Some(print) = &wake.fingerprint else { return Vec::new() };
 
     let mut entries = ways_tried(host, wake);
     entries.push(Entry::WakeProven { host: host.clone(), print: print.clone() });
     entries
-}
-
-/// Whether `wake` has caused the boot: the host was silent before it, and booted soon after the
-/// first packet or command of the wake method that was tried last. A later boot may have been the
-/// power button.
-fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Timestamp) -> bool {
-    let was_silent =
-        facts.ledger.host(host).off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
-    let last_way = wake.ways.last().map_or(wake.since, |way| way.accepted_at.unwrap_or(way.since));
-
-    // Most machines do not report when they booted. The time at which they first answer is used
-    // instead, so they get their whole boot time.
-    let starts_within = match facts.policy.host(host) {
-        Some(settings) if facts.seen.is_machine(host) => settings.boot_within,
-        // Outside a test, a late boot is more likely to be the power button.
-        Some(settings) if facts.ledger.test_wakes.contains_key(host) => {
-            kernel_starts_within(settings)
-        }
-        Some(_) | None => MAX_FIRMWARE_TIME,
-    };
-
-    let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
-    was_silent && booted_in_time && !wake.settings_changed
 }
 
 /// One entry for each method that a wake has tried. The last one has woken the host, and those

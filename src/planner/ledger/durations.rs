@@ -33,7 +33,7 @@ pub const LATE_STOP_WITHIN: Duration = Duration::from_hours(1);
 
 /// A host or guest that is back within this time has only been restarted.
 pub const RESTART_WITHIN: Duration = Duration::from_mins(10);
-/// A host that boots this soon after a packet, or after its plug was restored, was woken by that.
+/// A packet, or a plug that was restored, explains no boot that comes later than this.
 pub const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 
 /// After an absence of the service of at most this long, timers continue instead of starting anew.

@@ -32,6 +32,14 @@ impl EndedWakes {
         failed.wake.why_nothing_sent()
     }
 
+    /// When each of the failed wakes was given up.
+    pub fn failures(&self) -> impl Iterator<Item = Timestamp> {
+        self.0
+            .iter()
+            .filter(|ended| ended.wake.stage == OperationStage::Failed)
+            .map(|failed| failed.ended)
+    }
+
     pub(super) fn add(&mut self, wake: Operation, ended: Timestamp) {
         self.0.push(EndedWake { wake, ended });
         self.0.drain(..self.0.len().saturating_sub(KEPT));

@@ -52,6 +52,11 @@ const CASES: &[Case] = &[
         never_says: &["was lost"],
     },
     Case {
+        story: "the-button-during-a-retry-does-not-prove-the-wake",
+        says: &["host2 is ready"],
+        never_says: &["after spot began to wake it", "verified that it can wake host2"],
+    },
+    Case {
         story: "a-forgotten-console-is-reported",
         says: &["more than 6 hours", "close that console"],
         never_says: &[],
