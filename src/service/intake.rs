@@ -96,6 +96,7 @@ impl<S: Backend> Service<S> {
             holder: authority.holder().to_owned(),
             term: authority.term(),
             alive: alive.filter(|alive| ledger.noted_at.is_none_or(|noted_at| *alive > noted_at)),
+            after_boot: alive.is_some_and(|alive| Some(alive) < self.backend.booted()),
         }];
         entries.extend(self.own_outage());
         self.store.record(self.backend.now(), &entries)?;

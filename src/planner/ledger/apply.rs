@@ -79,7 +79,8 @@ impl Ledger {
     ) -> Result<(), OutOfOrder> {
         match entry {
             // The service, its clock and its policy.
-            Entry::Started { term, alive, .. } => {
+            Entry::Started { term, alive, after_boot, .. } => {
+                self.count_crash(at, *after_boot);
                 self.service_started(at, *term, previous_entry_at.max(*alive))
             }
             Entry::Stopped => self.watched = false,

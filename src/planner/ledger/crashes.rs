@@ -1,4 +1,4 @@
-//! Counts the runs of the service that ended without an orderly stop.
+//! Counts the runs of the service that ended without an orderly stop, while their machine ran on.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use super::Ledger;
 
-/// Crashes are reported from this number on, because fewer may have been power cuts.
+/// Crashes are reported from this number on, because systemd restarts the service after each.
 const MIN_REPORTED_CRASHES: u32 = 3;
 /// A run of this length ends a series of crashes.
 const STABLE_AFTER: Duration = Duration::from_hours(1);
@@ -18,7 +18,13 @@ impl Ledger {
         (crashes >= MIN_REPORTED_CRASHES).then_some(crashes)
     }
 
-    pub(super) fn recent_crashes(&self, now: Timestamp) -> u32 {
+    /// Counts the previous run, when the next one starts `at` that time.
+    pub(super) fn count_crash(&mut self, at: Timestamp, is_after_boot: bool) {
+        let has_crashed = self.watched && !is_after_boot;
+        self.crashes = self.recent_crashes(at) + u32::from(has_crashed);
+    }
+
+    fn recent_crashes(&self, now: Timestamp) -> u32 {
         let is_stable = self.started.is_none_or(|started| started + STABLE_AFTER <= now);
         if is_stable { 0 } else { self.crashes }
     }

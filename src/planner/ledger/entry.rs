@@ -151,6 +151,9 @@ pub enum Entry {
         /// Until when the previous service was certainly running, if that was after its last entry.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         alive: Option<Timestamp>,
+        /// Its machine has booted since the previous service ran, which therefore has not crashed.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        after_boot: bool,
     },
     Stopped,
 

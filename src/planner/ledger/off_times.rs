@@ -138,6 +138,7 @@ mod tests {
             holder: "host1".into(),
             term: 1,
             alive: None,
+            after_boot: false,
         }
     }
 

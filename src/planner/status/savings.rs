@@ -171,7 +171,7 @@ mod tests {
         crate::detect::apply(
             &mut ledger,
             at(70),
-            &Entry::Started { version, mode, holder, term: 1, alive: None },
+            &Entry::Started { version, mode, holder, term: 1, alive: None, after_boot: false },
         )
         .unwrap();
         crate::detect::apply(&mut ledger, at(100), &left).unwrap();

@@ -75,6 +75,7 @@ fn entries_survive_a_restart() {
         holder: "host1".into(),
         term: store.authority().term(),
         alive: None,
+        after_boot: false,
     };
     store.record(now(0), &[started, lease("host3")]).unwrap();
     let ledger = store.ledger().clone();

@@ -139,6 +139,7 @@ fn journal(at: Timestamp) -> Vec<Entry> {
             holder: "secret-host process 7".into(),
             term: 1,
             alive: None,
+            after_boot: false,
         },
         Lease {
             until: Some("2026-11-28T12:00:00Z".parse().unwrap()),

@@ -14,8 +14,6 @@ impl Ledger {
         term: u64,
         last_alive: Option<Timestamp>,
     ) {
-        let previous_run_crashed = self.watched;
-        self.crashes = self.recent_crashes(at) + u32::from(previous_run_crashed);
         self.started = Some(at);
         self.term = term.max(self.term);
 
