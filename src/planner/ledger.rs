@@ -47,6 +47,7 @@ mod on_periods;
 mod out_of_reach;
 mod pause;
 mod plugs;
+mod power_cuts;
 mod qdevice;
 mod sentences;
 #[cfg(test)]
@@ -100,6 +101,7 @@ pub use on_cause::{OnCause, OnKind};
 pub use out_of_reach::{BeforeLoss, SavedRun};
 pub use pause::{Pause, PausedBy};
 pub use plugs::{CutPlug, CutPlugs};
+pub use power_cuts::PowerCuts;
 pub use qdevice::{CountQDevice, QDevice};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
@@ -181,6 +183,9 @@ pub struct Ledger {
     pub test_wakes: BTreeMap<HostName, Timestamp>,
     /// When the power last returned after an outage.
     pub power_back: Option<Timestamp>,
+    /// When that outage began. Older snapshots do not have this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub power_cuts: Option<PowerCuts>,
     /// The leases as the safety check counts them, independently of the hosts' records.
     pub claims: LeaseTally,
     pub in_use: DoorsInUse,
@@ -261,7 +266,7 @@ pub struct Ledger {
     pub back_from_absence: Option<Timestamp>,
     /// Whether a service is running: started, and not stopped since.
     pub watched: bool,
-    /// How many runs had ended without an orderly stop when this one began.
+    /// How many runs had crashed when this one began.
     pub crashes: u32,
 }
 

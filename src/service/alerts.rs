@@ -16,6 +16,7 @@ use power_off::{power_off_alert, use_limit_alert};
 use serde::{Deserialize, Serialize};
 use spot_messages::problems::{AT_ONCE, AlertRule, Flag, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR};
 use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode, Text, Verb, list};
+use spot_model::HostName;
 use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
@@ -304,6 +305,16 @@ fn lost_host_alert(host: &HostView) -> Option<Alert> {
     };
 
     Alert::defined(AlertTopic::Lost.host_key(host), format!("{name} stopped responding"), remedy)
+}
+
+/// The alert about a host that was on before a power cut, while no host responds.
+pub(crate) fn silent_host_alert(host: &HostName) -> Option<Alert> {
+    let key = AlertKey { host: Some(host.to_string()), ..AlertTopic::Lost.cluster_key() };
+    let sentence = format!(
+        "{host} has not responded since a power cut; either it is still off, or the network is down"
+    );
+    let remedy = format!("check {host}, and switch it on; if it is on, check the network");
+    Alert::defined(key, sentence, remedy)
 }
 
 /// Whether `spot` is waking a host, so that a rescue of the quorum is worth an alert. A host that

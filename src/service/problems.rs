@@ -656,9 +656,12 @@ impl<S: Backend> Service<S> {
         (self.problems.expected, self.problems.losses) = facts
             .as_ref()
             .map(|facts| {
-                (ExpectedHosts::find(facts, &self.settings.here), losses::find(facts, plan))
+                let expected = ExpectedHosts::find(facts, &self.settings.here);
+                let losses = losses::find(facts, plan, &expected);
+                (expected, losses)
             })
             .unwrap_or_default();
+        findings.extend(losses::silent_hosts(&self.problems.losses));
 
         let raised_before = self.problems.raised_times();
         self.problems.update(status, findings, stopped, policy);

@@ -174,7 +174,7 @@ impl Ledger {
             Entry::DoorQuiet { door, .. } => self.end_door_leases(door),
             Entry::TestWakeRequested { host, by } => self.begin_test_wake(at, host, by),
             Entry::TestWakeEnded { host, .. } => self.end_test_wake(host),
-            Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
+            Entry::PowerWasOut { from, until } => self.power_was_out(*from, *until),
             Entry::EnergyCounted { month, used } => self.add_energy(month, used),
 
             // Migrations.

@@ -100,6 +100,9 @@ impl super::Ledger {
 
         correction.shift(self.started.iter_mut().chain(&mut self.back_from_absence));
         correction.shift(self.power_back.iter_mut().chain(&mut self.config_changed));
+        if let Some(cuts) = &mut self.power_cuts {
+            correction.shift([&mut cuts.first_began, &mut cuts.last_began]);
+        }
         correction.shift(&mut self.device_failed);
         correction.shift(self.ceph.times_mut());
         correction.shift(self.policy_record.iter_mut().map(|policy| &mut policy.taken));

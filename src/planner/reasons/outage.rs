@@ -145,17 +145,43 @@ pub fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
 }
 
-/// When the power returned, if a known power cut has taken down a host that was `lost` at that time.
+/// When the power returned after the latest known cut, unless a host was `lost` only after that.
 ///
 /// The journal dates the end of an outage anew with each important host that boots, so the first
-/// boot since the loss counts.
+/// boot after that cut counts. A boot between two cuts does not.
 pub fn end_of_known_cut(facts: &Facts<'_>, lost: Timestamp) -> Option<Timestamp> {
+    let began = facts.ledger.power_cuts.map_or(lost, |cuts| cuts.last_began.max(lost));
     let reports = [facts.ledger.power_back, mains_back_after_loss(facts, lost)];
-    let reported = reports.into_iter().flatten().filter(|back| lost <= *back).min()?;
+    let reported = reports.into_iter().flatten().filter(|back| began <= *back).min()?;
 
-    let boots = facts.ledger.hosts.values().filter_map(|record| record.booted);
-    let first_boot = boots.chain(facts.seen.own_boot).filter(|booted| lost < *booted).min();
+    // If the service hardly ran between two cuts, the second one is dated like the first.
+    let boots = facts
+        .ledger
+        .hosts
+        .values()
+        .filter(|record| record.lost_at().is_none_or(|down| reported < down))
+        .filter_map(|record| record.booted);
+    let first_boot = boots.chain(facts.seen.own_boot).filter(|booted| began < *booted).min();
     Some(first_boot.map_or(reported, |booted| booted.min(reported)))
+}
+
+/// When the power returned, if a known power cut has taken down the lost `host`. An outage that
+/// began after the loss had been noticed does not explain it.
+pub fn end_of_cut_behind_loss(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    let (lost, noticed) = record.lost_at().zip(record.since)?;
+    let began_later =
+        facts.ledger.power_cuts.is_some_and(|cuts| noticed + READINGS_DIFFER_BY < cuts.first_began);
+    if began_later { mains_back_after_loss(facts, lost) } else { end_of_known_cut(facts, lost) }
+}
+
+/// When the power returned, if `host` was on before a known cut and the cluster has not been seen
+/// since. While no host responds, none is recorded as lost.
+pub fn end_of_cut_before_silence(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    let silent_since = facts.ledger.unseen_since().filter(|_| record.member)?;
+    let back = facts.ledger.power_back?;
+    (record.booted < Some(back) && silent_since <= back + SERVICE_STARTS_WITHIN).then_some(back)
 }
 
 /// When a UPS reported the end of the outage in which a host was `lost`. An outage that began later

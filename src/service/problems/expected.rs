@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_messages::problems::REBOOT_GRACE;
+use spot_messages::problems::{REBOOT_GRACE, TRANSIENT_FAULT_GRACE};
 use spot_model::{Here, HostName};
 use spot_planner::detect::{LOST_AFTER, UPTIME_REPORTED_WITHIN};
 use spot_planner::ledger::{AttemptKind, CountQDevice, HostRecord, Ledger, Presence};
@@ -22,7 +22,7 @@ pub(super) struct ExpectedHosts {
     back_by: BTreeMap<HostName, Timestamp>,
     /// The time by which they should have restored the quorum, if the cluster can wait for that.
     quorum_back_by: Option<Timestamp>,
-    /// The time by which PVE should respond again, if only expected hosts could respond.
+    /// The time by which PVE should respond again, if it may only be booting.
     api_back_by: Option<Timestamp>,
 }
 
@@ -45,13 +45,17 @@ impl ExpectedHosts {
         // The alarm about the quorum cannot wait then, and must name the missing hosts.
         let risks_reset = has_ha_guests_elsewhere(facts, &back_by);
         if back_by.is_empty() || (risks_reset && facts.seen.quorate == Some(false)) {
-            return ExpectedHosts::default();
+            return ExpectedHosts {
+                api_back_by: after_own_boot(facts),
+                ..ExpectedHosts::default()
+            };
         }
 
         let can_wait = !risks_reset && restore_quorum(facts, &back_by);
         let all_back_by = back_by.values().max().copied();
         let quorum_back_by = if can_wait { all_back_by } else { None };
         let api_back_by = if has_other_member(facts, &back_by) { None } else { all_back_by };
+        let api_back_by = api_back_by.max(after_own_boot(facts));
         ExpectedHosts { back_by, quorum_back_by, api_back_by }
     }
 
@@ -92,14 +96,13 @@ fn failed_wake(record: &HostRecord) -> Option<Timestamp> {
     record.failure(AttemptKind::Wake).map(|failure| failure.at)
 }
 
-/// After a power cut, each host that it took down has its `boot_within`.
+/// After each power cut, a host that is down has its `boot_within`.
 fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let record = facts.ledger.host(host);
-    // While no host responds, none is recorded as lost.
     let is_silent = record.member && facts.ledger.unseen_since().is_some();
     let returned = match record.lost_at() {
         Some(lost) => outage::end_of_known_cut(facts, lost)?,
-        None if is_silent => facts.ledger.power_back.filter(|back| record.booted < Some(*back))?,
+        None if is_silent => outage::end_of_cut_before_silence(facts, host)?,
         // The power cut may have interrupted a wake, and left the host too little time.
         None => facts.ledger.power_back.filter(|back| Some(*back) <= failed_wake(record))?,
     };
@@ -111,15 +114,25 @@ fn after_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     Some(returned + boot_within.unwrap_or_else(|| facts.reboots_within(host)))
 }
 
-/// A host has gone missing while the machine of `spot` was down too. Whether that was a power cut
-/// shows only when PVE reports the uptimes.
+/// The machine of `spot` has been down since a host went missing. Whether that was a power cut shows
+/// only when PVE reports the uptimes.
 fn after_possible_power_cut(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let record = facts.ledger.host(host);
-    let noticed = record.since.filter(|since| *since <= facts.now)?;
-    let has_booted_meanwhile = (record.lost_at()?..=noticed).contains(&facts.seen.own_boot?);
+    let own_boot = facts.seen.own_boot?;
+    if own_boot < record.lost_at()? || outage::is_on_battery(facts, host) {
+        return None;
+    }
 
-    (has_booted_meanwhile && !outage::is_on_battery(facts, host))
-        .then_some(noticed + UPTIME_REPORTED_WITHIN)
+    // A host that was missing before that boot is missed anew by the first service after it.
+    let is_first_service = facts.ledger.noted_before < Some(own_boot);
+    let missed = record.since.max(facts.ledger.started.filter(|_| is_first_service))?;
+    (own_boot..=facts.now).contains(&missed).then_some(missed + UPTIME_REPORTED_WITHIN)
+}
+
+/// The service starts before PVE responds if their machines have booted together.
+fn after_own_boot(facts: &Facts<'_>) -> Option<Timestamp> {
+    let booted = facts.seen.own_boot.filter(|booted| *booted <= facts.now)?;
+    Some(booted + TRANSIENT_FAULT_GRACE).filter(|by| facts.now < *by)
 }
 
 /// A drained host that was shut down in order is probably rebooting, and has its `boot_within`. So

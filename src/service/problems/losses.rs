@@ -4,16 +4,25 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use spot_model::HostName;
+use spot_model::{Answer, HostName, Question};
 use spot_planner::ledger::Presence;
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Facts, Reason, ReasonSource, Urgency, outage};
 use spot_planner::status::Severity;
 
-use crate::alerts::Alert;
+use super::expected::ExpectedHosts;
+use crate::alerts::{self, Alert};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    Unknown,
+    PowerCut,
+    /// No host has responded since a power cut, so the network may have failed instead.
+    PowerCutOrNetwork,
+}
 
 pub(super) struct Loss {
-    is_by_power_cut: bool,
+    cause: Cause,
     /// How much the host is missed, by the reasons that it had at the loss and still has.
     severity: Severity,
     /// Whether it has got a further reason since.
@@ -22,24 +31,64 @@ pub(super) struct Loss {
 }
 
 /// The hosts that are lost now.
-pub(super) fn find(facts: &Facts<'_>, plan: &Plan) -> BTreeMap<HostName, Loss> {
+pub(super) fn find(
+    facts: &Facts<'_>,
+    plan: &Plan,
+    expected: &ExpectedHosts,
+) -> BTreeMap<HostName, Loss> {
     facts
         .ledger
         .hosts
         .keys()
-        .filter_map(|host| Some((host.clone(), Loss::of(facts, plan, host)?)))
+        .filter_map(|host| Some((host.clone(), Loss::of(facts, plan, expected, host)?)))
         .collect()
 }
 
-impl Loss {
-    fn of(facts: &Facts<'_>, plan: &Plan, host: &HostName) -> Option<Loss> {
-        let record = facts.ledger.host(host);
-        if record.presence() != Presence::Lost {
-            return None;
-        }
+/// The alerts about the hosts that have stayed silent after a power cut. The status does not show
+/// them as lost, because no other host can confirm that.
+pub(super) fn silent_hosts(losses: &BTreeMap<HostName, Loss>) -> Vec<Alert> {
+    losses
+        .iter()
+        .filter(|(_, loss)| loss.cause == Cause::PowerCutOrNetwork)
+        .filter_map(|(host, _)| alerts::silent_host_alert(host))
+        .collect()
+}
 
-        let lost = record.lost_at()?;
-        let returned = outage::end_of_known_cut(facts, lost);
+/// When the power returned, if the node `host` has had its time since, and nothing answers there.
+fn silent_since_cut(
+    facts: &Facts<'_>,
+    expected: &ExpectedHosts,
+    host: &HostName,
+) -> Option<Timestamp> {
+    let responds = facts.seen.quorate.is_some()
+        || facts.seen.refused_token.is_some()
+        || facts.seen.last_answer(&Question::Up(host.clone())) == Some(&Answer::Up(true));
+    let is_awaited = expected.back_by(host).is_some() || outage::is_on_battery(facts, host);
+    if responds || is_awaited || facts.seen.is_machine(host) {
+        return None;
+    }
+    outage::end_of_cut_before_silence(facts, host).filter(|back| *back <= facts.now)
+}
+
+impl Loss {
+    fn of(
+        facts: &Facts<'_>,
+        plan: &Plan,
+        expected: &ExpectedHosts,
+        host: &HostName,
+    ) -> Option<Loss> {
+        let record = facts.ledger.host(host);
+        let (cause, returned) = match record.presence() {
+            Presence::Lost => {
+                record.lost_at()?;
+                let returned = outage::end_of_cut_behind_loss(facts, host);
+                (if returned.is_some() { Cause::PowerCut } else { Cause::Unknown }, returned)
+            }
+            Presence::On => {
+                (Cause::PowerCutOrNetwork, Some(silent_since_cut(facts, expected, host)?))
+            }
+            Presence::Off | Presence::Unseen => return None,
+        };
 
         // A window that opens during a power cut belongs to the reasons at the loss.
         let noticed = record.since.max(returned)?;
@@ -61,18 +110,16 @@ impl Loss {
             .filter(|reason| !is_woken_anyway || reason.commanded())
             .any(|reason| reason.began_after(noticed));
 
-        Some(Loss {
-            is_by_power_cut: returned.is_some(),
-            severity,
-            has_later_reason,
-            is_frozen: record.is_frozen(),
-        })
+        Some(Loss { cause, severity, has_later_reason, is_frozen: record.is_frozen() })
     }
 
     /// Names a power cut in the `alert` about this loss of `host`, which may be expected `back_by`
     /// some time. If nobody misses the host, that is only worth a remark.
     pub(super) fn explain(&self, alert: &mut Alert, host: &HostName, back_by: Option<Timestamp>) {
-        if !self.is_by_power_cut {
+        if self.cause != Cause::Unknown {
+            alert.severity = self.severity;
+        }
+        if self.cause != Cause::PowerCut {
             return;
         }
 
@@ -87,7 +134,6 @@ impl Loss {
                 format!("spot tries to wake {host} if it is needed; if it stays off, switch it on");
             alert.remedy = remedy.into();
         }
-        alert.severity = self.severity;
     }
 }
 

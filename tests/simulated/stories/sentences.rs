@@ -57,6 +57,16 @@ const CASES: &[Case] = &[
         never_says: &["after spot began to wake it", "verified that it can wake host2"],
     },
     Case {
+        story: "a-dead-always-on-host-is-named",
+        says: &["(urgent) host1 has not responded since a power cut", "the network"],
+        never_says: &[],
+    },
+    Case {
+        story: "a-later-power-cut-does-not-hide-failed-wakes",
+        says: &["host2 stopped responding"],
+        never_says: &["there was a power cut, and host2"],
+    },
+    Case {
         story: "a-forgotten-console-is-reported",
         says: &["more than 6 hours", "close that console"],
         never_says: &[],
