@@ -63,7 +63,10 @@ impl SleepForecasts {
         }
 
         for (host, sleep) in &mut published.status.coming_sleeps {
-            sleep.forecast = self.0.get(host).map(|known| known.power_off.clone());
+            sleep.forecast = self.0.get(host).map(|known| ExpectedPowerOff {
+                is_certain: known.power_off.is_certain && !sleep.awaits_measurement,
+                ..known.power_off.clone()
+            });
         }
     }
 }

@@ -244,6 +244,12 @@ fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     measured_from(guest.record) > Some(facts.now)
 }
 
+/// Whether a guest has started so recently that its load cannot show yet whether it is in use.
+pub fn awaits_first_measurement(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let is_new = measured_from(guest.record).is_some_and(|from| facts.now < from + WATCHES_FOR);
+    is_starting(facts, guest) || (is_new && use_state(facts, guest) == UseState::Uncertain)
+}
+
 /// The activity of guests and hosts, with one more observation.
 pub fn observe(
     policy: &Policy,

@@ -67,6 +67,11 @@ const CASES: &[Case] = &[
         never_says: &["there was a power cut, and host2"],
     },
     Case {
+        story: "a-guest-that-has-just-started-may-delay-the-power-off",
+        says: &["or later. It is on because it was requested"],
+        never_says: &[],
+    },
+    Case {
         story: "a-forgotten-console-is-reported",
         says: &["more than 6 hours", "close that console"],
         never_says: &[],

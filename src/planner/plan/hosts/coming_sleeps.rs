@@ -19,7 +19,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::awaited_guests;
 use crate::plan::placement::postponement::is_next_sleep_overridden;
-use crate::reasons::activity::use_state;
+use crate::reasons::activity::{awaits_first_measurement, use_state};
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Facts, PlanResult, Reason, ReasonSource, desires, in_use,
@@ -52,6 +52,8 @@ pub struct ComingSleep {
     pub awaited_guests: Vec<Vmid>,
     /// The guests for which the power-off would wait if they were in use by then.
     pub protected_guests: Vec<Vmid>,
+    /// One of those has only just started, and may be in use already.
+    pub awaits_measurement: bool,
     /// When the host really goes off. The service fills this in.
     pub forecast: Option<ExpectedPowerOff>,
     /// The verdict is reused until this time.
@@ -78,6 +80,7 @@ impl ComingSleep {
             may_get_vote: false,
             awaited_guests: Vec::new(),
             protected_guests: Vec::new(),
+            awaits_measurement: false,
             forecast: None,
             next_read,
             asked_at: None,
@@ -132,9 +135,21 @@ pub(in crate::plan) fn report(
             .map(|guest| guest.vmid)
             .collect();
         let protected_guests = protected_guests(ctx, host, end);
+        let awaits_measurement = waits
+            && protected_guests
+                .iter()
+                .filter_map(|vmid| ctx.guest(*vmid))
+                .any(|guest| awaits_first_measurement(ctx, guest));
         sleeps.insert(
             host.clone(),
-            ComingSleep { follows_window, may_get_vote, awaited_guests, protected_guests, ..sleep },
+            ComingSleep {
+                follows_window,
+                may_get_vote,
+                awaited_guests,
+                protected_guests,
+                awaits_measurement,
+                ..sleep
+            },
         );
     }
     sleeps
