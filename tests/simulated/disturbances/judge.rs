@@ -12,6 +12,8 @@ use crate::run::Run;
 
 /// A disturbance shifts the polls, so a guest may be stopped this much earlier.
 const EARLIER_AT_MOST: Duration = Duration::from_mins(1);
+/// After a backup, `spot` watches the guests for some minutes before it stops them.
+const SLEEP_AFTER_BACKUP_WITHIN: Duration = Duration::from_mins(10);
 pub const FAILED_BACKUP_CODES: [&str; 2] = ["backup_failed", "backup_lost"];
 
 /// The findings of a run in which nothing goes wrong. Only the first start may warn, of the host
@@ -108,7 +110,9 @@ impl Comparison<'_> {
         let early_stop = |guest: Vmid, uptime: Period| {
             let allowance = EARLIER_AT_MOST + self.head_start(guest, uptime.start);
             let too_early = uptime.start..uptime.end.saturating_sub(allowance);
-            let stop = self.with.stops(guest).find(|stop| too_early.contains(stop))?;
+            let stop = self.with.stops(guest).find(|stop| {
+                too_early.contains(stop) && !self.follows_failed_backup(guest, *stop)
+            })?;
             let [stop, usual] = [stop, uptime.end].map(|at| self.with.times.shown(at));
             Some(format!("early stop, {stop}: guest {guest} would run until {usual}"))
         };
@@ -119,6 +123,18 @@ impl Comparison<'_> {
             findings.extend(uptimes.into_iter().filter_map(|uptime| early_stop(guest, uptime)));
         }
         findings
+    }
+
+    /// Whether the disturbance has made the backup fail on the host of a guest, shortly before its
+    /// `stop`. That backup has ended early, so the host rightly sleeps earlier.
+    fn follows_failed_backup(&self, guest: Vmid, stop: Duration) -> bool {
+        let backup = self.without.backup_period(1);
+        let guests = &self.with.state_at(backup.start).guests;
+        let host_of = |vmid| guests.iter().find(|row| row.vmid == vmid).map(|row| &row.host);
+
+        overlap(&self.disturbance.period, &backup)
+            && (backup.start..backup.end + SLEEP_AFTER_BACKUP_WITHIN).contains(&stop)
+            && self.with.lost_backups(1).into_iter().any(|lost| host_of(lost) == host_of(guest))
     }
 
     /// How much earlier than `usual` a guest has started. A disturbance can make a boot seem slower
