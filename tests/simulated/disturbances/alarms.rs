@@ -49,7 +49,9 @@ impl Aftermath<'_> {
         findings.extend(self.unreported_backup());
 
         match failure.kind {
-            FailureKind::PowerCut(_) => {
+            FailureKind::PowerCut(_)
+            | FailureKind::RepeatedPowerCuts
+            | FailureKind::PowerCutAfterWake => {
                 findings.extend(self.alarms_beyond(0));
                 findings.extend(self.wrong_number_of_remarks());
             }
@@ -146,7 +148,8 @@ impl Aftermath<'_> {
             .map(|line| line.at)
             .collect();
         times.dedup();
-        (times.len() != 1).then(|| format!("{} remarks about the power cut", times.len()))
+        let is_expected = (1..=self.failure.power_cuts.len()).contains(&times.len());
+        (!is_expected).then(|| format!("{} remarks about the power cut", times.len()))
     }
 
     fn wrong_report_of_dead_host(&self, host: &str) -> Option<String> {
@@ -157,14 +160,12 @@ impl Aftermath<'_> {
         let is_named = self
             .with
             .notifications()
-            .any(|line| wait.contains(&line.at) && line.what.contains(host));
+            .filter(|line| wait.contains(&line.at))
+            // The warning that PVE does not respond names every host that was asked.
+            .any(|line| line.what.contains(host) && !line.what.contains("could not see"));
 
         if let Some((at, alert)) = alarms.first().filter(|(at, _)| *at < returned + BOOT_WITHIN) {
             Some(format!("early {}", warning(*at, alert, self.with)))
-        } else if self.are_all_down_at(wait.end) {
-            // Then nothing tells a dead host from a problem of the network.
-            let is_reported = alarms.iter().any(|(at, _)| wait.contains(at));
-            (!is_reported).then(|| "no host responds, and that is not reported in time".to_owned())
         } else if !is_named && !self.hits_power_off(host) {
             Some(format!("{host} stays dead, and is not reported in time"))
         } else if is_surely_needed(host, &wait) && !has_urgent_alarm {
@@ -174,10 +175,6 @@ impl Aftermath<'_> {
         } else {
             None
         }
-    }
-
-    fn are_all_down_at(&self, at: Duration) -> bool {
-        self.with.state_at(at).hosts.iter().all(|(_, power)| *power != Power::Up)
     }
 
     fn usually_sleeps(&self, host: &str, period: &Period) -> bool {

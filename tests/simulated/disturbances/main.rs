@@ -95,7 +95,8 @@ fn disturbed_days(seed: u64) -> Vec<Trial> {
     let of_one_host = [FailureKind::DeadAfterPowerCut, FailureKind::Hang, FailureKind::Reboot]
         .into_iter()
         .flat_map(|kind| HOSTS.map(|(host, _)| kind(host)));
-    for kind in phases.map(FailureKind::PowerCut).chain(of_one_host) {
+    let after_boots = [FailureKind::RepeatedPowerCuts, FailureKind::PowerCutAfterWake];
+    for kind in phases.map(FailureKind::PowerCut).chain(of_one_host).chain(after_boots) {
         let name = format!("day-{seed}/{}", kind.name());
         let (day, mut rng) = (day.clone(), rng.fork());
         trials.push(Trial::test(name.clone(), move || {

@@ -47,16 +47,6 @@ const CASES: &[Case] = &[
         never_says: &["PVE does not back up"],
     },
     Case {
-        story: "no-reboot-is-seen-in-a-clock-step-or-a-bulk-start",
-        says: &["it was shut down from inside"],
-        never_says: &["was lost"],
-    },
-    Case {
-        story: "the-button-during-a-retry-does-not-prove-the-wake",
-        says: &["host2 is ready"],
-        never_says: &["after spot began to wake it", "verified that it can wake host2"],
-    },
-    Case {
         story: "a-dead-always-on-host-is-named",
         says: &["(urgent) host1 has not responded since a power cut", "the network"],
         never_says: &[],
@@ -65,6 +55,16 @@ const CASES: &[Case] = &[
         story: "a-later-power-cut-does-not-hide-failed-wakes",
         says: &["host2 stopped responding"],
         never_says: &["there was a power cut, and host2"],
+    },
+    Case {
+        story: "no-reboot-is-seen-in-a-clock-step-or-a-bulk-start",
+        says: &["it was shut down from inside"],
+        never_says: &["was lost"],
+    },
+    Case {
+        story: "the-button-during-a-retry-does-not-prove-the-wake",
+        says: &["host2 is ready"],
+        never_says: &["after spot began to wake it", "verified that it can wake host2"],
     },
     Case {
         story: "a-guest-that-has-just-started-may-delay-the-power-off",
