@@ -648,7 +648,8 @@ impl<S: Backend> Service<S> {
         self.problems.leased_for_backups.clone_from(&plan.reports.leased_for_backups);
 
         // Working out the facts takes time, and in most turns no host is missing.
-        let needs_facts = expected::may_apply(ledger) || self.problems.counts.power_cut.is_open();
+        let needs_facts =
+            expected::may_apply(ledger) || self.problems.counts.power_cut.applies(ledger);
         let facts = match policy {
             Some(policy) if needs_facts => Some(Facts::new(policy, seen, ledger, status.at)),
             Some(_) | None => None,

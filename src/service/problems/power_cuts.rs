@@ -2,16 +2,22 @@
 //!
 //! If a host stays off, the owner gets the problem `host_lost` or `wake_failing` instead.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
 use spot_model::HostName;
-use spot_planner::ledger::{HostRecord, Presence};
+use spot_planner::ledger::{HostRecord, Ledger, Presence};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Facts, outage};
 use spot_planner::status::Status;
 
 use crate::alerts::is_news;
+
+/// The boot of a host and the end of its outage are computed from the same uptime, but not at the
+/// same moment.
+const BOOT_TIMES_DIFFER_BY: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct PowerCutWatch {
@@ -36,9 +42,9 @@ enum Stage {
 impl PowerCutWatch {
     /// Follows one turn, whose `status` has its problems already.
     pub(super) fn follow(&mut self, facts: &Facts<'_>, plan: &Plan, status: &Status) {
-        let last_loss = facts.ledger.hosts.values().filter_map(HostRecord::lost_at).max();
-        if last_loss > self.last_loss {
-            *self = PowerCutWatch { last_loss, stage: Stage::AwaitingHosts };
+        if self.has_new_loss(facts.ledger) {
+            *self =
+                PowerCutWatch { last_loss: last_loss(facts.ledger), stage: Stage::AwaitingHosts };
         }
 
         if self.is_open()
@@ -48,7 +54,16 @@ impl PowerCutWatch {
         }
     }
 
-    pub(super) fn is_open(&self) -> bool {
+    /// Whether this turn must be followed.
+    pub(super) fn applies(&self, ledger: &Ledger) -> bool {
+        self.is_open() || self.has_new_loss(ledger)
+    }
+
+    fn has_new_loss(&self, ledger: &Ledger) -> bool {
+        last_loss(ledger) > self.last_loss
+    }
+
+    fn is_open(&self) -> bool {
         self.stage == Stage::AwaitingHosts
     }
 
@@ -62,6 +77,18 @@ impl PowerCutWatch {
             }
         }
     }
+}
+
+/// When a host was last lost. If its loss shows only in its uptime, it may be lost and back within
+/// one turn. Then only the power cut is left in the ledger.
+fn last_loss(ledger: &Ledger) -> Option<Timestamp> {
+    let cut = ledger.power_cuts.zip(ledger.power_back).filter(|(cuts, back)| {
+        let with_power = cuts.last_began..=*back + BOOT_TIMES_DIFFER_BY;
+        ledger.hosts.values().filter_map(|record| record.booted).any(|at| with_power.contains(&at))
+    });
+
+    let losses = ledger.hosts.values().filter_map(HostRecord::lost_at);
+    losses.chain(cut.map(|(cuts, _)| cuts.last_began)).max()
 }
 
 /// How far the hosts have come since one of them was `lost`.
