@@ -1,55 +1,110 @@
 //! Why a program that PVE ran has failed.
 //!
-//! The error of a replication or of a disk's migration is only a long command line with its exit
-//! code. What that command has complained of stands in an earlier line of the log.
+//! The error of a replication or a migration is often only a command line with its exit code, or a
+//! word such as "aborting". The cause then stands in an earlier line of the log.
 
 use jiff::civil::DateTime;
 
 /// Words by which an error message of ZFS, LVM, `dd` or ssh differs from a line of progress.
 const COMPLAINTS: &[&str] = &[
     "already exists",
+    "broken pipe",
     "can't ",
     "cannot ",
+    "connection closed",
+    "connection reset",
     "could not ",
     "denied",
     "does not exist",
     "no space",
     "no such ",
     "not found",
+    "not responding",
     "out of space",
     "ssh: ",
+    "timed out",
     "unable to ",
     "verification failed",
 ];
+/// The sending side complains with these words when the receiving side has given up, and may be the
+/// first to do so.
+const CONSEQUENCES: &[&str] = &["broken pipe", "cannot send"];
 /// The length of `2027-01-03 11:36:00`.
 const TIME_CHARACTERS: usize = 19;
 
-/// `error` with its cause from the `earlier` lines of the log in place of a failed command. Without
-/// such a line the command is shortened, so that its exit code is not cut off.
+/// `error` with its cause from the `earlier` lines of the log, if it names none itself.
 pub(crate) fn explained(error: &str, earlier: &[String]) -> String {
-    let Some((context, rest)) = error.split_once("command '") else { return error.to_owned() };
-    let Some((command, how)) = rest.rsplit_once("' failed") else { return error.to_owned() };
-
-    match complaint(earlier) {
-        Some(cause) => format!("{context}{cause}"),
-        None => format!("{context}command '{}' failed{how}", shortened(command)),
-    }
+    let messages = since_last_transfer(earlier);
+    with_cause_of_command(error, &messages)
+        .or_else(|| with_cause_of_abort(error, &messages))
+        .unwrap_or_else(|| error.to_owned())
 }
 
-/// The first complaint since the transfer of the last disk began.
-fn complaint(lines: &[String]) -> Option<&str> {
-    let last_transfer = lines.iter().rposition(|line| line.contains(" sync '")).unwrap_or(0);
-    let is_complaint = |message: &&str| {
-        let message = message.to_lowercase();
-        !message.contains("command '") && COMPLAINTS.iter().any(|words| message.contains(words))
-    };
+/// The error with the complaint of its failed command in place of that command. Without a complaint
+/// the command is shortened, so that its exit code is not cut off.
+fn with_cause_of_command(error: &str, messages: &[&str]) -> Option<String> {
+    let (context, rest) = error.split_once("command '")?;
+    let (command, how) = rest.rsplit_once("' failed")?;
 
-    // `zfs send` also complains when the receiving side has given up, and may be the first to do so.
+    Some(match complaint(messages) {
+        Some(cause) => format!("{context}{cause}"),
+        None => format!("{context}command '{}' failed{how}", shortened(command)),
+    })
+}
+
+/// The error with its cause in place of its last part, if that part only refers to the log.
+fn with_cause_of_abort(error: &str, messages: &[&str]) -> Option<String> {
+    let (context, ending) = error.rsplit_once(" - ")?;
+    let first_with = |words: &str| messages.iter().copied().find(|line| line.starts_with(words));
+
+    let cause = if ending.starts_with("remote command failed") {
+        error_of_target(messages).or_else(|| complaint(messages))
+    } else if ending == "aborting" {
+        first_with("migration status error").or_else(|| first_with("query migrate failed"))
+    } else if ending == "check log" {
+        first_with("can't migrate ").or_else(|| complaint(messages))
+    } else {
+        None
+    };
+    Some(format!("{context} - {}", cause?))
+}
+
+/// The lines since the transfer of the last disk began, without harmless warnings.
+fn since_last_transfer(lines: &[String]) -> Vec<&str> {
+    let last_transfer = lines.iter().rposition(|line| line.contains(" sync '")).unwrap_or(0);
     lines[last_transfer..]
         .iter()
         .map(|line| message(line))
-        .filter(is_complaint)
-        .min_by_key(|message| message.contains("cannot send"))
+        .filter(|message| !is_harmless_warning(message))
+        .collect()
+}
+
+/// LVM and QEMU also print warnings when they succeed. `zfs send` calls its errors warnings, but at
+/// the beginning of the line and in lower case.
+fn is_harmless_warning(message: &str) -> bool {
+    message.contains("WARNING: ") || message.contains(": warning: ")
+}
+
+/// The first complaint, preferably one that is not the consequence of another.
+fn complaint<'a>(messages: &[&'a str]) -> Option<&'a str> {
+    let has_any = |message: &str, phrases: &[&str]| {
+        let message = message.to_lowercase();
+        phrases.iter().any(|words| message.contains(words))
+    };
+
+    messages
+        .iter()
+        .copied()
+        .filter(|message| !message.contains("command '") && has_any(message, COMPLAINTS))
+        .min_by_key(|message| has_any(message, CONSEQUENCES))
+}
+
+/// Why the target of a live migration could not start the VM. PVE copies its output into the log,
+/// with its name in brackets. The last line usually has only the exit code of QEMU.
+fn error_of_target<'a>(messages: &[&'a str]) -> Option<&'a str> {
+    let output: Vec<&str> = messages.iter().copied().filter(|line| line.starts_with('[')).collect();
+    let last_of_qemu = output.iter().copied().rfind(|line| !line.contains("start failed: "));
+    complaint(&output).or(last_of_qemu).or(output.last().copied())
 }
 
 /// A line without the time, the ID of a job and the name of a step, which PVE puts in front of it.
@@ -122,5 +177,52 @@ mod tests {
             explained_by(EXPORT, "total estimated size is 65536"),
             "command 'pvesm export …' failed: exit code 255"
         );
+    }
+
+    #[test]
+    fn a_failed_live_migration_is_explained_by_the_output_of_its_target() {
+        let error = "online migrate failure - remote command failed with exit code 255";
+        let exited = "2030-01-07 09:01:02 [host1] start failed: QEMU exited with code 1";
+        let warning = "2030-01-07 09:01:02 [host1] kvm: warning: cannot enable CPUID.01H:ECX.aes";
+
+        for cause in [
+            "[host1] kvm: cannot set up guest memory 'pc.ram': Cannot allocate memory",
+            "[host1] kvm: Host doesn't support requested features",
+        ] {
+            let log = format!("{warning}\n2030-01-07 09:01:02 {cause}\n{exited}");
+            assert_eq!(explained_by(error, &log), format!("online migrate failure - {cause}"));
+        }
+        assert!(explained_by(error, exited).ends_with("QEMU exited with code 1"));
+        assert_eq!(explained_by(error, "starting VM 210 on remote node 'host1'"), error);
+    }
+
+    #[test]
+    fn an_error_that_only_refers_to_the_log_gets_its_cause_from_there() {
+        for (context, ending, cause) in [
+            ("online migrate failure", "aborting", "migration status error: failed - I/O error"),
+            ("too many query migrate failures", "aborting", "query migrate failed: not running"),
+            (
+                "can't migrate VM",
+                "check log",
+                "can't migrate local disk 'a.iso': local cdrom image",
+            ),
+        ] {
+            let log = format!("2030-01-07 09:01:00 starting\n2030-01-07 09:01:02 {cause}");
+            let error = format!("{context} - {ending}");
+            assert_eq!(explained_by(&error, &log), format!("{context} - {cause}"));
+        }
+    }
+
+    #[test]
+    fn a_warning_of_lvm_is_not_the_cause_of_a_broken_connection() {
+        let log = "\
+2030-01-07 09:01:02   WARNING: You have not turned on protection against thin pools running out of space.
+2030-01-07 09:01:02   Logical volume \"vm-210-disk-0\" created.
+2030-01-07 09:01:07 client_loop: send disconnect: Broken pipe
+2030-01-07 09:01:07 command 'dd 'if=/dev/pve/vm-210-disk-0' 'bs=64k'' failed: got signal 13";
+        assert_eq!(explained_by(EXPORT, log), "client_loop: send disconnect: Broken pipe");
+
+        let full = "dd: error writing '/dev/pve/vm-210-disk-0': No space left on device";
+        assert_eq!(explained_by(EXPORT, &format!("{log}\n{full}")), full);
     }
 }
