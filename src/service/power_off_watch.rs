@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use spot_gate::Ruling;
 use spot_messages::{BlockCode, about, advice};
 use spot_model::request::{Move, Request};
-use spot_model::{HostName, Observation};
+use spot_model::{HostName, Observation, Question};
 use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Entry, Ledger, POWER_OFF_WAITS_AT_MOST};
 use spot_planner::plan::{Plan, fingerprint};
 use spot_planner::reasons::{Blocked, blocked};
@@ -89,6 +89,26 @@ impl PowerOffWatch {
             .filter_map(|record| record.declined.as_ref())
             .any(|declined| now < declined.since + QUICK_RETRY_PERIOD)
     }
+}
+
+/// When a command asked for another attempt to power `host` off, if none was declined since.
+pub(super) fn retry_requested_at(ledger: &Ledger, host: &HostName) -> Option<Timestamp> {
+    let record = ledger.host(host);
+    let declined = record.declined.as_ref()?;
+    let requested = record.down_since().max(ledger.test_wakes.get(host).copied())?;
+    (declined.since < requested).then_some(requested)
+}
+
+/// Removes the hosts' reports from before a command that asks for another attempt. The safety check
+/// then asks for new ones, and does not repeat its refusal because of the old ones.
+pub(super) fn drop_reports_before_retry(seen: &mut Observation, ledger: &Ledger) {
+    let retries = ledger.hosts.keys().filter_map(|host| retry_requested_at(ledger, host));
+    let Some(requested) = retries.filter(|at| *at <= seen.at.civil).max() else { return };
+
+    seen.answers.retain(|question, read| {
+        let is_report = matches!(question, Question::Evidence(_) | Question::ReportedGuests(_));
+        !is_report || requested <= read.asked.civil
+    });
 }
 
 /// The entry that records why the power-off of `host` was abandoned, and when it is tried again.

@@ -24,7 +24,7 @@ use spot_policy::votes::{NeverOff, Votes, never_off};
 use super::bounds::bounds;
 use super::debug_log::CheckInput;
 use super::pace::{BUSY_INTERVAL, QUIET_INTERVAL, WAITING_INTERVAL};
-use super::{Inbox, Service, TurnReport, block_log, debug_log, hooks};
+use super::{Inbox, Service, TurnReport, block_log, debug_log, hooks, power_off_watch};
 use crate::execute;
 use crate::journal::JournalError;
 
@@ -121,6 +121,7 @@ impl<S: Backend> Service<S> {
         spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
         detect::complete_backup_jobs(seen, self.store.ledger(), self.policy());
         self.interruptions.mark(seen, self.store.ledger());
+        power_off_watch::drop_reports_before_retry(seen, self.store.ledger());
         seen.doors = self.observed_doors(seen);
 
         self.pause_signals_of_stopped_guests(seen);

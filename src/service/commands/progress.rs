@@ -248,14 +248,16 @@ impl ProgressTracker {
 
         // If the action is retried, `until` is the time of the next attempt and not the end of the
         // block.
-        let will_retry = block.code.tried_again() || turn.was_declined(command, block);
+        let declined = turn.declined_for(command, block);
+        let will_retry = block.code.tried_again() || declined.is_some();
         let until = if will_retry || turn.stays_on_after(block) { None } else { block.until };
         if let Some(until) = until {
             self.schedule_turn(until);
         }
 
         let why = &block.sentence;
-        let why = match turn.future_end(block.until) {
+        let next_try = declined.map(|declined| declined.again);
+        let why = match turn.future_end(block.until.or(next_try)) {
             Some(at) if will_retry => format!("{why}; the next try is at {at:.0}"),
             None if !block_is_final => {
                 let why = turn.cause_while_waiting(block);

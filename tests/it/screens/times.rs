@@ -65,3 +65,38 @@ fn the_watch_after_a_backup_names_its_real_end() {
     scene.spot("why host2");
     scene.matches("watch-after-backup");
 }
+
+#[test]
+fn a_power_off_that_failed_its_last_check_names_the_next_try() {
+    let mut scene = Scene::start(&format!(
+        "{}
+begins: Mon 16:30
+events:
+  - {{ at: 'Mon 23:01', answers: {{ host: host2, path: /report, times: 2, how: half }} }}
+ends: Tue 01:00",
+        EVENINGS.replace("onboot: true", "onboot: true, shutdown_seconds: 100")
+    ));
+
+    scene.at("Mon 23:04", "jellyfin was shut down, but then the report of host2 was incomplete");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("agenda --days 1");
+    scene.spot("down host2");
+    scene.matches("declined-power-off");
+}
+
+#[test]
+fn a_repeated_down_waits_for_its_own_attempt() {
+    let mut scene = Scene::start(&format!(
+        "{EVENINGS}
+begins: Mon 16:30
+events: [{{ at: 'Mon 19:00', answers: {{ host: host2, path: /report, times: 1, how: half }} }}]
+ends: Mon 20:00"
+    ));
+
+    scene.at("Mon 19:01", "the next report of host2 will be incomplete");
+    scene.spot("down host2");
+    scene.at("Mon 19:02", "that report is less than a minute old");
+    scene.spot("down host2");
+    scene.matches("repeated-down");
+}

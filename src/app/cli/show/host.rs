@@ -175,8 +175,7 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         lines.push(format!("Next window: {name}, from {from}{}", until.unwrap_or_default()));
     }
 
-    let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
-    if let Some(at) = next_try(host.holds.iter().filter(is_problem)) {
+    if let Some(at) = next_try(host, problems) {
         lines.push(format!("Next try: {}", console.when(at)));
     }
 
@@ -206,9 +205,22 @@ pub(super) fn is_before_boot(host: &HostView) -> bool {
     host.state == StateCode::Off || (host.stage == StageCode::Calling && !host.out_of_reach)
 }
 
-/// When `spot` next tries what one of these blocks prevents.
-fn next_try<'a>(blocks: impl Iterator<Item = &'a BlockView>) -> Option<Timestamp> {
-    blocks.filter(|block| block.is_retried()).filter_map(|block| block.until).min()
+/// When `spot` next tries what has failed for `host`. Blocks that are listed as such show that time
+/// themselves, and so do some sentences.
+fn next_try(host: &HostView, problems: &[&Problem]) -> Option<Timestamp> {
+    host.holds
+        .iter()
+        .filter(|block| block.is_retried())
+        .filter_map(|block| {
+            let at = block.until?;
+            let is_missing = match block.place(Some(host), problems) {
+                BlockPlace::Problems => true,
+                BlockPlace::Host => !Text::from(block.sentence.as_str()).names_time(at),
+                BlockPlace::Limits | BlockPlace::Blocks => false,
+            };
+            is_missing.then_some(at)
+        })
+        .min()
 }
 
 /// What would change the state of the host.
@@ -370,8 +382,7 @@ pub(super) fn why_briefly(
         parts.push("its test wake is in progress".to_owned());
     }
 
-    let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
-    if let Some(at) = next_try(host.holds.iter().filter(is_problem)) {
+    if let Some(at) = next_try(host, problems) {
         parts.push(format!("next try at {}", console.when(at)));
     }
     if let Some(at) = host.skips_window_at {

@@ -190,7 +190,12 @@ pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, publis
         outlook.obstacle.take_if(|(kind, _)| *kind == OnKind::Blocked);
     }
 
-    outlook.stays.extend(blocked_sleep(host, status.at));
+    if let Some(blocked) = blocked_sleep(host, status.at) {
+        if !status.guests.iter().any(|guest| guest.host == host.name && guest.in_use.is_some()) {
+            attribute_to_block(&mut outlook.stays, &blocked);
+        }
+        outlook.stays.push(blocked);
+    }
     outlook.stays.extend(blocked_power_offs(host, status));
     outlook.stays.extend(inhibited_sleep(host, status));
     if outlook.has_running_backup {
@@ -352,5 +357,14 @@ fn blocked_sleep(host: &HostView, now: Timestamp) -> Option<ForeseenStay> {
     let block = host.holds.iter().find(|block| block.code.as_str() == reason.code.as_str())?;
     let stay = ForeseenStay::open(now, OnKind::Blocked, reason.sentence.clone());
     let assumed_end = if block.code.is_lasting() { Timestamp::MAX } else { stay.latest_end };
-    Some(ForeseenStay { latest_end: block.end().unwrap_or(assumed_end), ..stay })
+    let latest_end = block.end().unwrap_or(assumed_end).max(block.until.unwrap_or(now));
+    Some(ForeseenStay { latest_end, ..stay })
+}
+
+/// Guests whose load is only being measured are not why a host is on while its sleep is `blocked`.
+fn attribute_to_block(stays: &mut [ForeseenStay], blocked: &ForeseenStay) {
+    for stay in stays.iter_mut().filter(|stay| stay.kind == OnKind::InUse) {
+        stay.kind = blocked.kind;
+        stay.sentence.clone_from(&blocked.sentence);
+    }
 }

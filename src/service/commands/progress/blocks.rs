@@ -5,11 +5,12 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Question};
-use spot_planner::ledger::{AttemptKind, Wants};
+use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Wants};
 use spot_planner::reasons::Blocked;
 use spot_planner::status::{CommandState, CommandView, CommandWant};
 
 use super::{REREAD_TIMEOUT, TurnSnapshot, holder};
+use crate::power_off_watch::retry_requested_at;
 
 /// A temporary block that lasts this long with nothing in progress counts as a refusal.
 const STALL_TIMEOUT: Duration = Duration::from_secs(90);
@@ -102,13 +103,17 @@ impl TurnSnapshot<'_> {
         }
     }
 
-    /// Whether the safety check has refused this very command.
-    pub(super) fn was_declined(&self, command: &CommandView, block: &Blocked) -> bool {
+    /// The record of `block`, if the safety check has refused this very command with it.
+    pub(super) fn declined_for(
+        &self,
+        command: &CommandView,
+        block: &Blocked,
+    ) -> Option<&DeclinedPowerOff> {
         self.ledger
             .host(&command.host)
             .declined
             .as_ref()
-            .is_some_and(|declined| declined.code == block.code && declined.since >= command.since)
+            .filter(|declined| declined.code == block.code && declined.since >= command.since)
     }
 
     /// The block that the command waits for, and the time from which that block counts as final.
@@ -140,7 +145,8 @@ impl TurnSnapshot<'_> {
 
     fn block_of_next_step(&self, command: &CommandView) -> Option<&Blocked> {
         if self.is_about_to_drain(command) {
-            return self.plan.block_against_sleep(&command.host);
+            let block = self.plan.block_against_sleep(&command.host);
+            return block.filter(|block| !self.is_earlier_refusal(command, block));
         }
         if let Some(block) = self.blocks_of(command).next() {
             return Some(block);
@@ -157,6 +163,14 @@ impl TurnSnapshot<'_> {
             .find(|block| block.code.blocks_all() && block.code != BlockCode::ClockUnsure)
     }
 
+    /// Whether `block` is the refusal of an attempt before this command. The status goes on showing
+    /// it until the new attempt has a result.
+    fn is_earlier_refusal(&self, command: &CommandView, block: &Blocked) -> bool {
+        let declined = self.ledger.host(&command.host).declined.as_ref();
+        retry_requested_at(self.ledger, &command.host).is_some()
+            && declined.is_some_and(|declined| declined.why == block.sentence)
+    }
+
     /// Whether the next step of a command is to drain or power off a host that is on.
     fn is_about_to_drain(&self, command: &CommandView) -> bool {
         let Some(desired) = self.plan.desired.get(&command.host) else { return false };
@@ -166,7 +180,7 @@ impl TurnSnapshot<'_> {
 
     /// The time from which the command no longer expects `block` to pass by itself.
     fn final_from(&self, command: &CommandView, block: &Blocked) -> Timestamp {
-        if self.was_declined(command, block) {
+        if self.declined_for(command, block).is_some() {
             return self.now;
         }
 
