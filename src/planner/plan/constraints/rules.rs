@@ -142,9 +142,17 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
             return blocked!("guest_waits/interrupted", guest, because, pause).host(host);
         }
 
-        let why = format!(
-            "its last request failed{times}{because}; spot retries after {pause} at the earliest"
-        );
+        // A request that interrupts the guest has a longer pause, and may not be repeated at all.
+        let failures = &ctx.ledger.guest(guest).failures;
+        let has_own_pause = [AttemptKind::Stop, AttemptKind::Hibernate, AttemptKind::Restart]
+            .iter()
+            .any(|kind| failures.get(kind).is_some_and(|own| own.at == failed.at));
+        let next = if has_own_pause {
+            format!("spot leaves it alone for {pause}")
+        } else {
+            format!("spot retries after {pause} at the earliest")
+        };
+        let why = format!("its last request failed{times}{because}; {next}");
         guest_waits_block(guest, host, why)
     })
 }

@@ -34,14 +34,16 @@ use self::otherwise::{
 pub use self::otherwise::{block_for_obstacle, departure_without_target, may_stop};
 use self::targets::{PlacementGoal, assign_targets};
 use super::capacity::{Candidate, Reservations};
-use crate::ledger::{NotMoved, StopCause};
+use crate::ledger::{AttemptKind, NotMoved, StopCause};
 use crate::plan::constraints::affinity::is_following_partner;
 use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::migratable::{
     may_ever_go, may_go, migratable, never_goes, why_configuration_unknown,
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
-use crate::plan::constraints::rules::{backoff, fallback_hosts, guest_waits_block, unlocked};
+use crate::plan::constraints::rules::{
+    backoff, failed_stop, fallback_hosts, guest_waits_block, unlocked,
+};
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
@@ -371,7 +373,13 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
 
 /// Whether neither a failure, a lock nor its state keeps a guest where it is.
 fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
-    backoff(ctx, guest.vmid, &guest.host)?;
+    // After a shutdown has timed out, `apply_otherwise` says what the drain waits for.
+    let last_failure = guest.record.failures.get(&AttemptKind::Guest).map(|failure| failure.at);
+    let has_timed_out = failed_stop(ctx, guest, AttemptKind::Stop)
+        .is_some_and(|(stop, _)| Some(stop.at) == last_failure);
+    if !has_timed_out {
+        backoff(ctx, guest.vmid, &guest.host)?;
+    }
     unlocked(ctx, guest, guest.lock.as_deref())?;
     match guest.phase {
         GuestPhase::Running | GuestPhase::Paused | GuestPhase::Suspended => Ok(()),
