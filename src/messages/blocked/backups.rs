@@ -159,6 +159,11 @@ pub(super) const ROWS: &[Row] = &[
         "when your work on {host} is done: [spot undrain {host}]; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
+        "backup_failed/lost",
+        "backup job {job} has probably not backed up all its guests, because {host} did not respond ({time})",
+        "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
         "backup_failed/frozen",
         "backup job {job} did not back up all its guests, because {host} was off ({time})",
         "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",

@@ -20,6 +20,7 @@ use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
 use crate::plan::constraints::out_of_reach::NETWORK_BREAK_AT_MOST;
 use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::state::is_outside;
 use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, Guest, blocked, paused};
 
@@ -214,6 +215,10 @@ impl<'a> Run<'a> {
 
         if is_member {
             return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
+        }
+        // The cluster does not get the tasks of a host that runs outside it, until that is back.
+        if is_outside(self.ctx.seen, self.ctx.ledger, host) {
+            return None;
         }
         self.result_while_off(host, task.is_some())
     }
@@ -533,6 +538,8 @@ fn describe_absence(
         blocked!("backup_failed/frozen", host, job, time, server)
     } else if ctx.ledger.host(host).drained().is_some() {
         blocked!("backup_failed/drained", host, job, time, server)
+    } else if ctx.ledger.host(host).is_out_of_reach() {
+        blocked!("backup_failed/lost", host, job, time, server)
     } else {
         blocked!("backup_failed", host, job, time, server)
     }
@@ -544,7 +551,9 @@ fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
-    !record.member && record.since.is_none_or(|since| since < at)
+    !record.member
+        && record.since.is_none_or(|since| since < at)
+        && !is_outside(ctx.seen, ctx.ledger, host)
 }
 
 /// Whether the owner has chosen to do without this host.
