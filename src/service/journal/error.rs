@@ -1,6 +1,7 @@
 //! What can be wrong with the journal, each with its sentence and its remedy.
 
 use std::fmt;
+use std::io::ErrorKind;
 
 use rusqlite::ErrorCode;
 
@@ -27,7 +28,7 @@ pub enum JournalError {
     Full {
         place: String,
         #[source]
-        source: rusqlite::Error,
+        source: Box<dyn std::error::Error + Send + Sync>,
     },
     ReadOnly {
         place: String,
@@ -65,17 +66,23 @@ fn no_room(place: &str) -> bool {
     let temporary = format!("{place}.room");
     let written = std::fs::write(&temporary, [0; 65_536]);
     let _ = std::fs::remove_file(&temporary);
-    written.is_err_and(|fault| fault.kind() == std::io::ErrorKind::StorageFull)
+    written.is_err_and(|fault| is_out_of_space(&fault))
+}
+
+/// The disk of a container on ZFS is a dataset with a quota.
+fn is_out_of_space(fault: &std::io::Error) -> bool {
+    matches!(fault.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
 }
 
 impl JournalError {
     pub(super) fn of(place: &str, source: rusqlite::Error) -> JournalError {
         let place = place.to_owned();
         match source.sqlite_error_code() {
-            Some(ErrorCode::DiskFull) => JournalError::Full { place, source },
-            // Without room for the files beside it, a journal cannot even be opened.
-            Some(ErrorCode::SystemIoFailure) if no_room(&place) => {
-                JournalError::Full { place, source }
+            Some(ErrorCode::DiskFull) => JournalError::Full { place, source: Box::new(source) },
+            // SQLite does not recognise an exceeded quota, nor a lack of room for the files beside
+            // the journal.
+            Some(ErrorCode::SystemIoFailure | ErrorCode::CannotOpen) if no_room(&place) => {
+                JournalError::Full { place, source: Box::new(source) }
             }
             Some(ErrorCode::ReadOnly | ErrorCode::CannotOpen | ErrorCode::PermissionDenied) => {
                 JournalError::ReadOnly { place, source: Box::new(source) }
@@ -91,8 +98,13 @@ impl JournalError {
     pub(super) fn unwritable(place: &str, fault: &std::io::Error) -> JournalError {
         // Whether the fault concerns the folder, the lock file or the database, the remedy is the
         // same.
-        let source = std::io::Error::new(fault.kind(), fault.to_string());
-        JournalError::ReadOnly { place: place.to_owned(), source: Box::new(source) }
+        let place = place.to_owned();
+        let source = Box::new(std::io::Error::new(fault.kind(), fault.to_string()));
+        if is_out_of_space(fault) {
+            JournalError::Full { place, source }
+        } else {
+            JournalError::ReadOnly { place, source }
+        }
     }
 
     /// The sentence with its cause, for places that show one line.
@@ -167,5 +179,22 @@ impl JournalError {
             ),
         };
         Description { sentence, remedy }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exceeded_quota_is_a_full_disk() {
+        for (kind, remedy) in [
+            (ErrorKind::QuotaExceeded, "free some space"),
+            (ErrorKind::StorageFull, "free some space"),
+            (ErrorKind::PermissionDenied, "make the state directory writable"),
+        ] {
+            let error = JournalError::unwritable("journal.db", &kind.into());
+            assert!(error.remedy().starts_with(remedy), "{kind}: {}", error.remedy());
+        }
     }
 }
