@@ -305,10 +305,16 @@ async fn clock(config: &Config, findings: &mut DoctorFindings) {
             "this machine's clock is not synchronised, so nothing is powered off",
             "systemctl enable --now chrony",
         ),
-        ClockState::Unknown => results.fault(
-            "it is unknown whether this machine's clock is synchronised, so nothing is powered off",
-            "install systemd's timedatectl, or write `clock: trust` into spot.yaml",
-        ),
+        // If that comparison fails, the service reports a problem of its own.
+        ClockState::Unknown => {
+            results.warning(
+                "timedatectl does not say whether this machine's clock is synchronised, so spot \
+                 powers hosts off only while it agrees with the clocks of the hosts",
+                "run `timedatectl` to see why; it needs systemd and dbus (apt install dbus). \
+                 Without systemd, write `clock: trust` into spot.yaml",
+            );
+            return;
+        }
     }
     results.covers(BlockCode::ClockUnsure);
 }

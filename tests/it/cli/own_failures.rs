@@ -166,6 +166,20 @@ fn doctor_finds_a_fault_if_an_armed_service_is_dead_while_hosts_sleep() {
     assert_eq!(home.spot(&["doctor"]).0, 0);
 }
 
+#[test]
+fn a_failing_timedatectl_is_a_warning_that_names_dbus() {
+    let home = Home::new();
+    home.configure(|config| {
+        config.split_inclusive('\n').filter(|line| !line.starts_with("clock:")).collect()
+    });
+    home.write_with_mode("bin/timedatectl", "#!/bin/sh\nexit 1\n", 0o755);
+
+    let (_, said) = crate::fixture::run(home.command(&["doctor"]).env("PATH", home.path("bin")));
+
+    assert!(said.contains("agrees with the clocks of the hosts"), "{said}");
+    assert!(said.contains("dbus") && !said.contains("nothing is powered off"), "{said}");
+}
+
 /// The service gets its own `/etc/hosts` and no DNS, and a `timedatectl` that knows no time server.
 #[test]
 #[ignore = "needs root"]
