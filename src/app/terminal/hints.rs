@@ -151,4 +151,16 @@ mod tests {
         );
         assert_eq!(quoted("my home/it's.yaml"), r"'my home/it'\''s.yaml'");
     }
+
+    /// Without systemd, some commands become instructions, which cannot follow the word "run".
+    #[test]
+    fn no_message_says_to_run_an_instruction() {
+        let rows = spot_messages::TABLES.into_iter().flat_map(|(_, rows)| rows);
+        for text in rows.flat_map(|(_, sentence, remedy)| [*sentence, *remedy]) {
+            let adapted = rewrite_commands(&text.into(), "").to_lowercase();
+            for instruction in ["end `spot", "send sighup", "the output of"] {
+                assert!(!adapted.contains(&format!("run {instruction}")), "{adapted}");
+            }
+        }
+    }
 }

@@ -57,7 +57,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "mqtt_login_refused",
         "Home Assistant's MQTT broker refuses spot's login",
-        "check `user` and `password` under `home_assistant` in spot.yaml, and that the broker has this user; then run `systemctl restart spot`",
+        "check `user` and `password` under `home_assistant` in spot.yaml, and that the broker has this user; then restart the service: `systemctl restart spot`",
     ),
     (
         "mqtt_unreachable",
