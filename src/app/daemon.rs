@@ -62,6 +62,8 @@ pub struct RunArgs {
 const MAILBOX: usize = 64;
 /// How far back the duration of backups is looked up, as on the page.
 const BACKUP_LOOKBACK: Duration = Duration::from_secs(7 * 24 * 3600);
+/// How long an early client waits for the first turn. Hosts that do not respond can delay that.
+const FIRST_TURN_AWAITED_FOR: Duration = Duration::from_secs(10);
 /// The cluster's name until it is known.
 const NAMELESS: &str = "cluster";
 
@@ -168,7 +170,7 @@ async fn serve(
 
     let notice_counts = notify::NoticeCounts::default();
     let process_counters = counters(running.clone(), notice_counts.clone(), log.clone());
-    tokio::task::spawn_local(control.clone().serve(listener));
+    tokio::task::spawn_local(serve_after_first_turn(control.clone(), listener));
 
     let mut source = PolicySource::new(&config.policies, &config.state);
     let feed = policies::PolicyFeed::new(updates);
@@ -269,6 +271,16 @@ fn control_server(
         },
         admin,
     }
+}
+
+/// Answers the command line once the first turn has ended. Before that, the service would say that
+/// it knows no policy and no host.
+async fn serve_after_first_turn(control: ControlServer, listener: tokio::net::UnixListener) {
+    let mut published = control.published.clone();
+    let first_turn = published.wait_for(|published| !published.status.is_before_first_poll());
+    drop(tokio::time::timeout(FIRST_TURN_AWAITED_FOR, first_turn).await);
+
+    control.serve(listener).await;
 }
 
 /// Reads the counters of this process, for the metrics.

@@ -453,6 +453,8 @@ pub struct Observation {
     pub clock: ClockState,
     /// Set by the service: when the machine that `spot` runs on booted, if that is known.
     pub own_boot: Option<Timestamp>,
+    /// Set by the service: the host that `spot` runs on, which is on even if it is not a member.
+    pub own_host: Option<HostName>,
     /// How far each host's clock is ahead of the local one, by its latest reply.
     pub clocks: BTreeMap<HostName, SignedDuration>,
     /// The cluster's name, if it was read.
@@ -504,6 +506,7 @@ impl Observation {
             turn_began: at,
             clock: ClockState::Unknown,
             own_boot: None,
+            own_host: None,
             clocks: BTreeMap::new(),
             cluster: None,
             seen_from: None,

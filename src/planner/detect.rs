@@ -49,6 +49,7 @@ pub use self::backup_storages::{complete_backup_jobs, has_job_without_storage};
 pub use self::boot_by_wake::SILENT_FOR;
 pub use self::effects::apply;
 pub(crate) use self::effects::{SAME_OUTAGE_WITHIN, TASK_DIED};
+pub(crate) use self::guests::really_runs;
 pub use self::hosts::READY_TWICE_APART;
 pub use self::interruptions::Interruptions;
 use self::outcome::{PendingRequest, outcome};

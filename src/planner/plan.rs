@@ -51,6 +51,7 @@ use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Mac, Moment, Observation, ObservationPart, Question, RunState, Vmid};
 use spot_policy::{Condition, Policy};
+pub(crate) use state::is_own_host_joining;
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
 use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};

@@ -265,6 +265,15 @@ impl Status {
         self.holds.iter().filter(|hold| !hold.code.is_limit() && !hold.code.is_need()).count()
     }
 
+    /// Whether the service has only just started, and has neither read its policy nor polled PVE.
+    pub fn is_before_first_poll(&self) -> bool {
+        self.policy.commit.is_none()
+            && self.trouble.is_none()
+            && self.hosts.is_empty()
+            && self.holds.is_empty()
+            && self.gaps.is_empty()
+    }
+
     /// Whether a problem with this code is listed, so that it need not be shown elsewhere.
     pub fn has_problem(&self, code: BlockCode) -> bool {
         self.problems.iter().any(|problem| problem.code == code)

@@ -66,6 +66,8 @@ struct FakeCluster {
     /// The one privilege of the token, if its rights are known.
     privilege: Cell<Option<&'static str>>,
     send_errors: SendErrors,
+    /// When the machine of the service has booted.
+    booted: Cell<Option<jiff::Timestamp>>,
 }
 
 fn start() -> Moment {
@@ -88,6 +90,7 @@ impl FakeCluster {
             drops_requests: Cell::new(false),
             privilege: Cell::new(None),
             send_errors: SendErrors::new(),
+            booted: Cell::new(None),
         }
     }
 
@@ -105,6 +108,10 @@ impl Backend for FakeCluster {
         // Nothing runs concurrently with the service here, so time may jump at once.
         self.now.set(at);
         tokio::task::yield_now().await;
+    }
+
+    fn booted(&self) -> Option<jiff::Timestamp> {
+        self.booted.get()
     }
 
     fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}

@@ -12,7 +12,7 @@ use spot_backend::Backend;
 use spot_gate::{Cleared, Ruling};
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
-use spot_model::{Mode, Moment, Observation};
+use spot_model::{Here, Mode, Moment, Observation};
 use spot_planner::detect;
 use spot_planner::ledger::Entry;
 use spot_planner::plan::{self, Plan};
@@ -116,6 +116,9 @@ impl<S: Backend> Service<S> {
     fn complete_observation(&mut self, seen: &mut Observation) {
         seen.is_dry_run = self.settings.mode == Mode::DryRun;
         seen.own_boot = self.backend.booted();
+        if let Here::Host(host) = &self.settings.here {
+            seen.own_host = Some(host.clone());
+        }
         seen.send_failures = self.check_senders();
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);

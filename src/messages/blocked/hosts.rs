@@ -44,6 +44,11 @@ pub(super) const ROWS: &[Row] = &[
         "switch {host} on, unless it is rebooting",
     ),
     (
+        "low_absent/here",
+        "{host}, on which spot runs, has booted and has not joined the cluster yet",
+        "wait a minute; after that, `pvecm status` on {host} shows what is missing",
+    ),
+    (
         "not_ready",
         "{host} is on but not ready: {why}",
         "check the API of {host}, its quorum (`pvecm status`) and its storages (`pvesm status`)",
@@ -81,6 +86,11 @@ pub(super) const ROWS: &[Row] = &[
         "host_missing",
         "{host} stopped responding; spot does not start its guests elsewhere",
         "check {host}; switch it on, or [spot up {host}]",
+    ),
+    (
+        "host_missing/here",
+        "{host}, on which spot runs, has booted and has not joined the cluster yet",
+        "wait a minute; after that, `pvecm status` on {host} shows what is missing",
     ),
     (
         "host_missing/standalone",

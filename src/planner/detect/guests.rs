@@ -484,7 +484,12 @@ fn is_another_guest(vmid: Vmid, record: &GuestRecord, observed: &ObservedGuest) 
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
 /// five minutes, and that of a host that came back until it reports again. An old report may show
 /// an uptime of seconds, so until then only a task proves a start.
-fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &ObservedGuest) -> bool {
+pub(crate) fn really_runs(
+    ledger: &Ledger,
+    seen: &Observation,
+    guest: Vmid,
+    observed: &ObservedGuest,
+) -> bool {
     if observed.status != RunState::Running || !seen.is_member(&observed.host) {
         return false;
     }

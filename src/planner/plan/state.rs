@@ -218,6 +218,14 @@ pub fn is_outside(seen: &Observation, ledger: &Ledger, host: &HostName) -> bool 
         && ledger.host(host).since.is_none_or(|left| seen.was_asked_since(&question, left))
 }
 
+/// Whether `spot` runs on `host`, which has just booted and is not a member yet. The service starts
+/// before PVE does, so neither the API of that host nor the other hosts show that it is on.
+pub fn is_own_host_joining(seen: &Observation, host: &HostName) -> bool {
+    seen.own_host.as_ref() == Some(host)
+        && seen.is_absent(host)
+        && seen.own_boot.is_some_and(|booted| seen.at.civil < booted + BOOT_GRACE)
+}
+
 #[cfg(test)]
 mod tests {
     use spot_model::operation::{OperationEvent, Outcome};

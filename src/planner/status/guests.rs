@@ -11,6 +11,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Tier, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
+use crate::detect::really_runs;
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{GuestUse, ImmobileGuest, Plan};
 use crate::reasons::GuestPhase;
@@ -237,6 +238,10 @@ pub(super) fn guests(
         let phase = GuestPhase::of(vmid, guest, ledger.guest(vmid), seen);
         let runs = !guest.template && !phase.is_stopped();
         let mut stop_record = StoppedBySpotView::of(ledger, vmid);
+        // The ledger records a start only when the cause of the host's boot is known.
+        stop_record.take_if(|stop| {
+            stop.how == StopCause::WithHost && really_runs(ledger, seen, vmid, guest)
+        });
         if stop_record.is_none() && !runs {
             stop_record = StoppedBySpotView::by_request(ledger, vmid);
         }
@@ -498,5 +503,32 @@ mod tests {
 
         assert!(!ledger.has_request_for(GUEST));
         assert_eq!(afterwards.stop_record.map(|stopped| stopped.how), Some(StopCause::ShutDown));
+    }
+
+    #[test]
+    fn a_guest_that_runs_again_is_not_shown_as_stopped_with_its_host() {
+        let mut ledger = Ledger::default();
+        let seen = seen_at(0, RunState::Running);
+        poll(&mut ledger, &seen);
+        let host = Some("host2".into());
+        let runs = Entry::GuestRunning { guest: GUEST, why: String::new(), by_others: false, host };
+        ledger.write(seen.at.civil, &runs, &[]).unwrap();
+
+        let mut lost = seen_at(5, RunState::Unknown);
+        lost.hosts.insert("host2".into(), ObservedHost::plain("host2", Some(false)));
+        assert!(poll(&mut ledger, &lost).stop_record.is_some());
+
+        // The API of host2 does not respond yet, so the cause of its boot is still unknown.
+        let booting = |minute| {
+            let mut seen = seen_at(minute, RunState::Running);
+            seen.hosts.insert("host2".into(), ObservedHost::plain("host2", Some(true)));
+            seen
+        };
+        let may_be_outdated = poll(&mut ledger, &booting(10));
+        assert!(may_be_outdated.stop_record.is_some());
+
+        let started = poll(&mut ledger, &booting(11));
+        assert!(ledger.guest(GUEST).runs().is_none());
+        assert_eq!((started.status, started.stop_record), (RunCode::Running, None));
     }
 }

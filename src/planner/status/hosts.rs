@@ -17,7 +17,7 @@ use super::{
 };
 use crate::ledger::{AttemptKind, EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
-use crate::plan::{MainReason, Plan};
+use crate::plan::{HostState, MainReason, Plan, WakeStage, is_own_host_joining};
 use crate::reasons::{GuestPhase, watts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -432,7 +432,12 @@ impl StatusInputs<'_> {
         let leases = desired.map_or(&record.leases, |desired| &desired.leases);
         let leases = LeaseView::all(leases, record);
 
-        let state = self.plan.state(name);
+        let state = match self.plan.state(name) {
+            HostState::Off | HostState::Lost if is_own_host_joining(self.seen, name) => {
+                HostState::Waking(WakeStage::Booting)
+            }
+            state => state,
+        };
         let watts = settings.and_then(|host| watts::known_watts(host, record));
         let draw =
             settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
@@ -450,7 +455,7 @@ impl StatusInputs<'_> {
             stage: state.stage(),
             desired: desired.and_then(|desired| desired.wants(record)),
             since: record.since,
-            out_of_reach: record.is_out_of_reach(),
+            out_of_reach: record.is_out_of_reach() && !is_own_host_joining(self.seen, name),
             on_since: record.kept_running_since(),
             main_reason: self.main_reason(name, mode),
             reasons: desired

@@ -46,3 +46,20 @@ async fn repeated_crashes_are_a_fault_until_the_service_has_run_for_an_hour() {
         assert!(!is_crashing(&home));
     }
 }
+
+#[tokio::test]
+async fn the_host_of_the_service_is_starting_until_it_has_joined_the_cluster() {
+    let mut home = Fixture::started(Mode::Act).await;
+    home.service.backend.pass(120);
+    home.service.backend.booted.set(Some(home.service.backend.now().civil));
+    home.service.backend.members.borrow_mut().insert("host1", false);
+    home.later(20).await;
+
+    let status = home.service.published().borrow().status.clone();
+    let host1 = &status.hosts[0];
+    assert_eq!(*host1.shown_state(), spot_messages::StateCode::Starting);
+    assert!(!host1.holds.is_empty());
+    for block in &host1.holds {
+        assert!(!block.remedy.contains("switch"), "{block:?}");
+    }
+}

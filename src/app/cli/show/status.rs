@@ -36,6 +36,11 @@ pub fn status_observed_at(
     detail: Detail,
     observed: Timestamp,
 ) -> String {
+    if status.is_before_first_poll() {
+        let starting = "spot has just started, and is reading the cluster. Try again in a moment.";
+        return console.paragraph("", "", starting);
+    }
+
     let is_verbose = detail == Detail::Verbose;
     let if_verbose = |text: String| if is_verbose { text } else { String::new() };
     let (problems, notes): (Vec<&Problem>, Vec<&Problem>) =

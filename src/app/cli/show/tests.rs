@@ -73,6 +73,16 @@ fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
 }
 
 #[test]
+fn a_service_that_has_just_started_misses_neither_its_policy_nor_the_cluster() {
+    let now = "2026-11-23T18:00:00Z".parse().unwrap();
+
+    let shown = status(&Console::stdout(now), &Status::blank(now), Detail::Brief);
+
+    assert!(shown.starts_with("spot has just started"), "{shown}");
+    assert!(!shown.contains("no policy") && !shown.contains("cannot be seen"), "{shown}");
+}
+
+#[test]
 fn the_cause_of_an_unseen_cluster_is_shown_once() {
     let now = "2026-11-23T18:00:00Z".parse().unwrap();
     let mut all = Status::blank(now);

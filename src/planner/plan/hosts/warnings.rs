@@ -15,7 +15,7 @@ use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
 use crate::plan::constraints::copies;
 use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::state::{HostState, is_outside};
+use crate::plan::state::{HostState, is_outside, is_own_host_joining};
 use crate::reasons::pause::window_after;
 use crate::reasons::votes::votes_of;
 use crate::reasons::{
@@ -99,7 +99,11 @@ fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     if let Some(stuck) = unresponsive::stuck_in_reboot(ctx, host) {
         blocked.push(stuck);
     } else if is_off_or_lost(ctx, host) && left_to_owner(ctx, host) {
-        blocked.push(blocked!("low_absent", host));
+        blocked.push(if is_own_host_joining(ctx.seen, host) {
+            blocked!("low_absent/here", host)
+        } else {
+            blocked!("low_absent", host)
+        });
     }
     blocked.extend(off_during_window(ctx, host));
     blocked
@@ -147,6 +151,8 @@ fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocke
         blocked!(MACHINES, "host_missing", host)
     } else if ctx.seen.standalone.is_some() {
         blocked!("host_missing/standalone", host)
+    } else if is_own_host_joining(ctx.seen, host) {
+        blocked!("host_missing/here", host)
     } else {
         blocked!("host_missing", host)
     })
