@@ -69,9 +69,8 @@ pub struct HostView {
     /// use this.
     #[serde(skip)]
     pub may_be_in_use_unnoticed: bool,
-    /// It was shut down manually so recently that this may be a reboot. Only notifications use
-    /// this.
-    #[serde(skip)]
+    /// It was shut down manually so recently that this may be a reboot.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_be_rebooting: bool,
     /// Guests that run on it.
     pub guests: Vec<Vmid>,

@@ -17,7 +17,9 @@ impl HostView {
     pub fn relevant_reasons(&self) -> impl Iterator<Item = &ReasonView> {
         self.reasons.iter().filter(|reason| {
             let is_needless = reason.code == ReasonCode::FoundOn && self.is_outlasted(reason);
-            !is_needless && !self.is_overruled(reason)
+            // A `spot down` does not keep a host off that reboots.
+            let is_premature = reason.code == ReasonCode::LeaseRest && self.may_be_rebooting;
+            !is_needless && !is_premature && !self.is_overruled(reason)
         })
     }
 

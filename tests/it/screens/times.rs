@@ -100,3 +100,22 @@ ends: Mon 20:00"
     scene.spot("down host2");
     scene.matches("repeated-down");
 }
+
+#[test]
+fn a_host_that_may_be_rebooting_is_not_said_to_be_kept_off() {
+    let mut scene = Scene::start(&format!(
+        "{}
+begins: Mon 07:30
+events:
+  - {{ at: 'Mon 08:00', down: host2, by: anna }}
+  - {{ at: 'Mon 09:00', up: host2, for: 1h, by: anna }}
+  - {{ at: 'Mon 09:10', reboot: host2 }}
+ends: Mon 10:30",
+        EVENINGS.replace("state: off", "state: off, boot_seconds: 180")
+    ));
+
+    scene.at("Mon 09:12", "host2 reboots after a `down` and an `up`");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.matches("reboot-after-down");
+}

@@ -92,7 +92,8 @@ pub fn next_switch_sentence(
             let will = if *certain { will } else { "may" };
             let at = console.when(*at);
             let because = console.localised(&escaped(because));
-            Some(format!("{subject} {will} be on again at {at} ({because}){condition}."))
+            let unless = unless_rebooting(host);
+            Some(format!("{subject} {will} be on again at {at} ({because}){condition}{unless}."))
         }
         NextSwitch::StaysOn | NextSwitch::StaysOff => None,
     }
@@ -376,8 +377,9 @@ pub(super) fn why_briefly(
     }
 
     let mut parts: Vec<_> = main.into_iter().collect();
-    let instructions = host.relevant_reasons().skip(1).filter(|other| is_instruction(other));
-    parts.extend(instructions.map(brief));
+    let instructions: Vec<_> =
+        host.relevant_reasons().skip(1).filter(|other| is_instruction(other)).collect();
+    parts.extend(instructions.iter().copied().map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
     }
@@ -388,9 +390,8 @@ pub(super) fn why_briefly(
     if let Some(at) = host.skips_window_at {
         parts.push(format!("it skips its window at {}", console.when(at)));
     }
-    if *mode == ModeCode::DryRun
-        || !first.into_iter().chain(later).any(|shown| host.effect_names_next_switch(shown))
-    {
+    let mut shown = first.into_iter().chain(later).chain(instructions);
+    if *mode == ModeCode::DryRun || !shown.any(|shown| host.effect_names_next_switch(shown)) {
         parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
     }
 
@@ -404,14 +405,20 @@ pub(super) fn next_switch(
     mode: &ModeCode,
 ) -> Option<(Timestamp, String)> {
     let would = if *mode == ModeCode::DryRun { "would be " } else { "" };
+    let unless = unless_rebooting(host);
     let (at, before, after) = match host.next_switch.as_ref()? {
         NextSwitch::Off { at, certain: true } => (at, format!("{would}off at"), ""),
         NextSwitch::Off { at, certain: false } => (at, format!("{would}off at"), " or later"),
-        NextSwitch::On { at, certain: true, .. } => (at, format!("{would}on at"), ""),
-        NextSwitch::On { at, certain: false, .. } => (at, "may be on at".to_owned(), ""),
+        NextSwitch::On { at, certain: true, .. } => (at, format!("{would}on at"), unless),
+        NextSwitch::On { at, certain: false, .. } => (at, "may be on at".to_owned(), unless),
         NextSwitch::StaysOn | NextSwitch::StaysOff => return None,
     };
     Some((*at, format!("{before} {}{after}", console.when(*at))))
+}
+
+/// The words after the time of a wake, if the host may come back by itself long before that.
+fn unless_rebooting(host: &HostView) -> &'static str {
+    if host.may_be_rebooting { ", unless it is rebooting" } else { "" }
 }
 
 /// What keeps a host on that should be off. A problem on the same screen is only referred to.
