@@ -119,3 +119,19 @@ ends: Mon 10:30",
     scene.spot("why host2");
     scene.matches("reboot-after-down");
 }
+
+#[test]
+fn the_start_of_a_guest_does_not_put_a_later_power_off_in_doubt() {
+    let mut scene = Scene::start(&format!(
+        "{EVENINGS}
+begins: Mon 08:30
+events:
+  - {{ at: 'Mon 09:00', up: host2, for: 2h, by: anna }}
+  - {{ at: 'Mon 10:29', task: {{ host: host2, kind: qmstart, for: 3m }} }}
+ends: Mon 11:30"
+    ));
+
+    scene.at("Mon 10:40", "a guest was starting half an hour before the end of the request");
+    scene.notifications();
+    scene.matches("notifications-brief-task");
+}

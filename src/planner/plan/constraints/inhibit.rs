@@ -12,7 +12,7 @@ pub(in crate::plan) mod ceph;
 mod ha;
 mod replication;
 pub(super) mod served;
-pub(super) mod tasks;
+pub(in crate::plan) mod tasks;
 #[cfg(test)]
 mod tests;
 

@@ -13,6 +13,7 @@ use super::power_off::{may_go_off, may_try_again};
 use super::undone::may_drain_again;
 use crate::ledger::{NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
+use crate::plan::constraints::inhibit::tasks::has_only_brief_tasks;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
 use crate::plan::context::PlanContext;
@@ -196,6 +197,7 @@ fn judge_sleep(
 
     let is_brief = |block: &Blocked| {
         block.code == BlockCode::Busy
+            || (block.code == BlockCode::TaskRunning && has_only_brief_tasks(ctx, host))
             || (block.code == BlockCode::NoSender && !sender::is_long_unreachable(ctx, host))
     };
     if let Some(block) = blockers

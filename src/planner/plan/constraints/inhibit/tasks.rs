@@ -14,6 +14,8 @@ use crate::reasons::{Blocked, PlanResult, blocked};
 /// How often the tasks of a machine are read, so that it goes off soon after the last one has
 /// ended.
 const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
+/// A start or a stop of guests that takes longer than this may hang.
+const BRIEF_TASK_AT_MOST: Duration = Duration::from_mins(5);
 
 /// The hosts on which a guest is being restored, which may read or write any storage.
 pub fn hosts_with_restore<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
@@ -23,16 +25,13 @@ pub fn hosts_with_restore<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a
 /// Blocks while a task runs on `host` that `spot` did not start. Backups are left to their own
 /// inhibitor, and an open console counts only for a day.
 pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let foreign = running_tasks(ctx).filter(|task| {
-        task.forgotten_at().is_none_or(|at| ctx.now < at)
-            && task.host == *host
-            && task.kind != TaskKind::Backup
-            && !is_for_our_request(ctx, task)
-            && !moves_partner_along(ctx, task)
-    });
-
-    // A console is named last, because closing it does not help while another task runs.
-    match foreign.min_by_key(|task| task.kind == TaskKind::Console) {
+    // The task that will probably last is named. Among those a console comes last, because closing
+    // it does not help while another task runs.
+    let foreign = foreign_tasks(ctx, host);
+    match foreign
+        .into_iter()
+        .min_by_key(|task| (is_brief(ctx, task), task.kind == TaskKind::Console))
+    {
         None => Ok(()),
         Some(task) if task.kind == TaskKind::Console => {
             blocked!("task_running/console", host, task = task.label)
@@ -41,6 +40,30 @@ pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanRes
         }
         Some(task) => blocked!("task_running", host, task = task.label).lasting(),
     }
+}
+
+/// Whether tasks of others run on `host`, and all of them will probably end within minutes.
+pub fn has_only_brief_tasks(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let foreign = foreign_tasks(ctx, host);
+    !foreign.is_empty() && foreign.iter().all(|task| is_brief(ctx, task))
+}
+
+fn is_brief(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    use TaskKind::{Hibernate, Restart, Start, StartAll, Stop};
+    matches!(task.kind, Start | StartAll | Stop | Restart | Hibernate)
+        && ctx.now < task.started + BRIEF_TASK_AT_MOST
+}
+
+fn foreign_tasks<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a ObservedTask> {
+    running_tasks(ctx)
+        .filter(|task| {
+            task.forgotten_at().is_none_or(|at| ctx.now < at)
+                && task.host == *host
+                && task.kind != TaskKind::Backup
+                && !is_for_our_request(ctx, task)
+                && !moves_partner_along(ctx, task)
+        })
+        .collect()
 }
 
 /// Whether `task` carries out a request of `spot`. Beside its UPID, it is recognised by its kind
