@@ -168,6 +168,24 @@ fn a_guest_is_not_overdue_after_its_update() {
     let said = Said::of_story("an-update-script-does-not-retire-a-guest");
 
     assert_eq!(said.lines("has not started on"), Vec::<String>::new());
+    assert_eq!(said.lines("has not tried to start"), Vec::<String>::new());
+}
+
+#[test]
+fn a_start_that_was_never_tried_is_not_said_to_have_failed() {
+    let said = Said::of(&format!(
+        r#"{HOSTS}
+  guests: [{{ match: {{ vmid: [130] }}, prefer: [host1], otherwise: shutdown }}]
+  policies: [{{ name: day, hosts: [host2], run: [{{ from: "07:00", for: 10h }}] }}]
+guests: [{{ vmid: 130, kind: vm, host: host2, disks: [{{ storage: nas }}], hostpci: ["0000:01:00"] }}]
+begins: Mon 07:30
+events: [{{ at: "Mon 08:00", drain: host2 }}]
+ends: Mon 08:30"#
+    ));
+
+    let blocks = said.blocks("guest_waits");
+    let last = &blocks.last().expect("the guest is missed").sentence;
+    assert!(last.contains("is on host2") && last.contains("not tried to start it"), "{last}");
 }
 
 #[test]

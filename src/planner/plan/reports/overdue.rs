@@ -119,8 +119,13 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
         (format!("{host} is not ready"), text!(CAUSES, "remedy/why", host))
-    } else {
+    } else if guest.record.failures.contains_key(&AttemptKind::Guest) {
         (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))
+    } else {
+        let elsewhere =
+            if guest.host == host { String::new() } else { format!(" is on {}, and", guest.host) };
+        let why = format!("it{elsewhere} should run on {host}, but spot has not tried to start it");
+        (why, text!(CAUSES, "remedy/up_guest", vmid))
     };
     Some(guest_waits_block(vmid, &host, why).remedy(remedy))
 }
