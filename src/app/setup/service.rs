@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use spot_messages::phrase;
-use spot_planner::status::{ServiceTrouble, Status};
+use spot_model::Mode;
+use spot_planner::status::{ServiceTrouble, Status, mode_word};
 use spot_remote::control::Query;
 
 use super::{LocalSystem, Setup, ShownCommand, Unfinished, say, show};
@@ -98,13 +99,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         poll(is_current).await.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))
     }
 
-    /// The status, once the service has planned with the policy that is on disk.
+    /// The status, once the service has planned with the policy and the mode that are on disk.
     pub(super) async fn status(&self) -> anyhow::Result<Status> {
         let config = self.config()?;
         let on_disk = config.policies.in_force(&config.state).commit.id;
-        let is_current = |status: &Status| {
-            status.commands.is_some() && status.policy.commit.as_ref() == Some(&on_disk)
-        };
+        let is_current = |status: &Status| is_planned_with(status, &on_disk, config.mode);
 
         let current = async || {
             query_service::<Status>(&config, Query::Status).await.ok().flatten().filter(is_current)
@@ -139,4 +138,28 @@ async fn poll<T>(attempt: impl AsyncFn() -> Option<T>) -> Option<T> {
         tokio::time::sleep(POLL_EVERY).await;
     }
     None
+}
+
+/// Right after a reload the service has its new settings, but still shows its last plan.
+fn is_planned_with(status: &Status, commit: &str, mode: Mode) -> bool {
+    status.commands.is_some()
+        && status.policy.commit.as_deref() == Some(commit)
+        && status.mode == mode_word(mode)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// In that plan a host without a reason is due at once. An active service gives it half an hour.
+    #[test]
+    fn the_last_plan_of_a_dry_run_does_not_say_what_happens_after_it() {
+        let mut status = Status::blank(jiff::Timestamp::UNIX_EPOCH);
+        status.commands = Some(Vec::new());
+        status.policy.commit = Some("abc".to_owned());
+        assert!(is_planned_with(&status, "abc", Mode::Act));
+
+        status.mode = mode_word(Mode::DryRun);
+        assert!(!is_planned_with(&status, "abc", Mode::Act));
+    }
 }
