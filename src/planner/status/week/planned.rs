@@ -336,7 +336,9 @@ impl<'p> Outlook<'p> {
                 && own
                     .at(times.end - Duration::from_secs(1))
                     .any(|period| period.wakes != Wakes::Never);
-            if !has_own_end {
+            let is_present_turn = times.start <= self.times.start;
+            let may_follow_use = is_present_turn && self.may_wait_for_use(host, times.end, own);
+            if !has_own_end && !may_follow_use {
                 claims.extend(notice_after_vote(own, times.end));
             }
         }
@@ -354,11 +356,20 @@ impl<'p> Outlook<'p> {
         let is_relieved = self.votes.present_voters().any(|voter| voter == host)
             && own.at(now).next().is_none()
             && !voters.iter().any(|(voter, from, _)| voter == host && *from == now);
-        let is_postponed = self.votes.hosts.get(host).is_some_and(|outlook| outlook.is_postponed);
         // A stand-in gets none if its own reasons have only just ended, which is not known here.
-        let may_leave_at_once = (self.votes.is_stand_in(host) || is_postponed)
-            && own.assumption.ending == Ending::Early;
+        let is_stand_in = self.votes.is_stand_in(host) && own.assumption.ending == Ending::Early;
+        let may_leave_at_once = is_stand_in || self.may_wait_for_use(host, now, own);
         if is_relieved && !may_leave_at_once { notice_after_vote(own, now) } else { None }
+    }
+
+    /// Whether the earliest power-off of a voter that is relieved `at` that time follows a wait for
+    /// a guest in use. It then gets no notice, even if that use is over a moment later.
+    fn may_wait_for_use(&self, host: &HostName, at: Timestamp, own: &OwnHours<'_>) -> bool {
+        let Some(outlook) = self.votes.hosts.get(host) else { return false };
+        let is_in_use =
+            outlook.stays.iter().any(|stay| stay.kind == OnKind::InUse && at <= stay.latest_end);
+        let waits_already = outlook.is_postponed && at <= self.times.start;
+        own.assumption.ending == Ending::Early && (is_in_use || waits_already)
     }
 
     /// Whether `host` goes off as soon as its turn with the vote ends at `vote_end`, instead of
