@@ -144,7 +144,7 @@ impl CommandContext<'_> {
 
         let entry = Entry::DrainReleased { host: name.clone(), by: by.to_owned(), only: None };
         let mut accepted = Accepted::recording(entry, text!(REPLIES, "undrain", host = name));
-        for drain in record.drain_commands().iter().filter(|drain| drain.by != by) {
+        for drain in record.drain_commands().iter() {
             let leases = describe_drain(name, drain, by);
             accepted.sentences.push(text!(REPLIES, "others/end", leases));
         }

@@ -135,3 +135,19 @@ ends: Mon 11:30"
     scene.notifications();
     scene.matches("notifications-brief-task");
 }
+
+#[test]
+fn a_release_names_the_drain_that_it_ends() {
+    let mut scene = Scene::start(&format!(
+        "{EVENINGS}
+begins: Mon 08:30
+events:
+  - {{ at: 'Mon 09:00', drain: host3, by: anna }}
+  - {{ at: 'Mon 09:01', drain: host3, by: ben }}
+ends: Mon 10:00"
+    ));
+
+    scene.at("Mon 09:10", "anna and ben have both drained host3");
+    scene.spot("release host3 --yes");
+    scene.matches("release-drain");
+}
