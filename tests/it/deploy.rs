@@ -17,7 +17,7 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
-use crate::fixture::{Home, PROGRAM, SECRET, run, spot};
+use crate::fixture::{Home, PROGRAM, SECRET, exit_and_output, run, spot};
 
 const LIMIT: Duration = Duration::from_secs(40);
 
@@ -297,6 +297,53 @@ fn the_package_contains_existing_files() {
     for source in sources.filter(|path| !path.starts_with("target/") && !path.contains('*')) {
         assert!(deploy("..").join(source).exists(), "{source}");
     }
+}
+
+/// cargo-deb ends the synopsis of the package after 79 characters.
+#[test]
+fn the_description_fits_into_the_synopsis_of_the_package() {
+    assert!(env!("CARGO_PKG_DESCRIPTION").len() <= 79);
+}
+
+/// The script runs with its paths moved into a temporary directory, and finds no user to delete.
+#[test]
+#[ignore = "needs root"]
+fn a_purge_skips_mount_points_and_deletes_the_rest() {
+    let root = tempfile::tempdir().expect("a directory");
+    let postrm = fs::read_to_string(deploy("debian/postrm")).expect("it exists");
+    let postrm = ["/etc/", "/var/", "/run/"]
+        .into_iter()
+        .fold(postrm, |script, top| script.replace(top, &format!(".{top}")));
+    fs::write(root.path().join("postrm"), format!("getent() {{ false; }}\n{postrm}"))
+        .expect("written");
+
+    let script = "
+        mkdir -p own etc/spot/credentials etc/spot/lab var/lib/spot/.cache
+        mkdir -p 'etc/spot/policies/on nas' etc/spot/test/policies var/lib/spot-test
+        touch own/spot.yaml etc/spot/spot.yaml etc/spot/spot.yaml.old2 etc/spot/tibber-token
+        touch etc/spot/policies/home.yaml etc/spot/credentials/token etc/spot/credentials/mounted
+        touch etc/spot/test/spot.yaml var/lib/spot/.cache/policy var/lib/spot-test/journal.db
+        ln -s ../../../own etc/spot/policies/link
+        for place in 'policies/on nas' lab test/policies; do mount --bind own \"etc/spot/$place\"; done
+        mount --bind own/spot.yaml etc/spot/credentials/mounted
+        sh postrm purge >&2
+        find own etc/spot var/lib -mindepth 1 ! -type d | LC_ALL=C sort
+        ls var/lib";
+    let mut command = Command::new("unshare");
+    command.args(["--mount", "sh", "-ec", script]).current_dir(root.path());
+    let (code, left, said) = exit_and_output(&command.output().expect("it runs"));
+
+    assert_eq!(code, 0, "{said}");
+    assert!(said.contains("policies/on nas is a mount point and stays"), "{said}");
+    let expected = [
+        "etc/spot/credentials/mounted",
+        "etc/spot/lab/spot.yaml",
+        "etc/spot/policies/on nas/spot.yaml",
+        "etc/spot/test/policies/spot.yaml",
+        "etc/spot/tibber-token",
+        "own/spot.yaml",
+    ];
+    assert_eq!(left.lines().collect::<Vec<_>>(), expected);
 }
 
 /// No container engine is available here. So this checks what is possible without one: a Rust
