@@ -469,6 +469,18 @@ fn what_version_0_9_0_left_in_force_is_in_force_again() {
     assert_problems_are_open(&status, &problems);
 }
 
+#[test]
+fn a_host_that_version_0_10_0_had_lost_is_still_out_of_reach() {
+    let (status, ledger) = reopen("10-lost");
+    let host = |name: &str| status.hosts.iter().find(|host| host.name.as_str() == name).unwrap();
+
+    assert_in_force(["guest 300 will be started again: with_host"].into_iter(), &status, &ledger);
+    assert_problems_are_open(&status, &[("host_lost", "2030-01-07T09:10:09.19917729Z", false)]);
+    assert!(host("host3").out_of_reach);
+    assert!(status.guests.iter().any(|guest| guest.vmid == Vmid(300) && guest.is_out_of_reach()));
+    assert_eq!(host("host2").on_since, "2030-01-07T09:00:04.0111438Z".parse().ok());
+}
+
 fn started_on_request(status: &Status) -> Vec<u32> {
     status
         .guests
