@@ -4,7 +4,9 @@ use spot_messages::{Text, text};
 use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, Pause};
 
-use super::instructions::{describe_lease, describe_leases, describe_pause, still_applies};
+use super::instructions::{
+    describe_lease, describe_leases, describe_pause, longest_requests, still_applies,
+};
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// Whose drain, pause and test wake a `release` ends.
@@ -94,7 +96,9 @@ impl CommandContext<'_> {
         for lease in record.leases.iter().filter(|lease| lease.by == by) {
             accepted.entries.push(self.end_lease(host, lease, by));
         }
-        for lease in self.unexpired_leases(host).filter(|lease| lease.by == by) {
+        let own: Vec<_> =
+            self.unexpired_leases(host).filter(|lease| lease.by == by).cloned().collect();
+        for lease in longest_requests(&own) {
             let lease = describe_lease(host, lease, by);
             accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }
