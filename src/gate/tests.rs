@@ -278,10 +278,9 @@ impl World {
 
     fn tank(&mut self, kind: &str) {
         let tank = StorageConfig {
-            server: None,
-            kind: kind.into(),
             disabled: false,
             hosts: Some([host("host2")].into()),
+            ..StorageConfig::plain(kind)
         };
         self.answer(Question::Storages, Answer::Storages([("tank".to_owned(), tank)].into()));
     }

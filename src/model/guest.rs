@@ -398,7 +398,8 @@ pub struct GuestFacts {
     /// The PCI resource mappings from which it takes devices, by name.
     pub mappings: BTreeMap<String, MappingUse>,
     /// Every storage that holds a disk, an inserted image, an unused volume or the hook script of
-    /// it, or a folder that it mounts.
+    /// it, or a folder that it mounts. This and the next two sets include the storages on which
+    /// those are based.
     pub storages: BTreeSet<String>,
     /// The storages that it needs to start: all but those of unused volumes and optional mounts.
     pub needed: BTreeSet<String>,

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{GuestKind, HostName, Vmid};
+use super::{GuestKind, HostName, StorageContent, Vmid};
 
 /// One replication job, as listed by the host of its guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -170,6 +170,28 @@ pub struct StorageConfig {
     pub disabled: bool,
     /// Hosts that use it; `None` means all.
     pub hosts: Option<BTreeSet<HostName>>,
+    pub content: StorageContent,
+    /// The storage on which it lies, as LVM does on a LUN of an iSCSI storage.
+    pub base: Option<String>,
+}
+
+impl StorageConfig {
+    /// An enabled storage of this `kind` that every host has, for any content.
+    pub fn plain(kind: &str) -> StorageConfig {
+        StorageConfig {
+            server: None,
+            kind: kind.to_owned(),
+            disabled: false,
+            hosts: None,
+            content: StorageContent::ANY,
+            base: None,
+        }
+    }
+
+    /// Whether it is configured for `host`, even if it is disabled.
+    pub fn is_for(&self, host: &HostName) -> bool {
+        self.hosts.as_ref().is_none_or(|hosts| hosts.contains(host))
+    }
 }
 
 #[cfg(test)]

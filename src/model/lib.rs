@@ -581,6 +581,14 @@ impl Observation {
         }
     }
 
+    /// The storages as they were last read from the cluster's configuration, whatever their age.
+    pub fn storage_configs(&self) -> Option<&BTreeMap<String, StorageConfig>> {
+        match self.last_answer(&Question::Storages)? {
+            Answer::Storages(storages) => Some(storages),
+            _ => None,
+        }
+    }
+
     /// The last known backup defaults of the hosts, whatever their age.
     pub fn backup_defaults(&self) -> impl Iterator<Item = (HostName, BackupDefaults)> {
         self.hosts.keys().filter_map(|host| {

@@ -20,6 +20,7 @@
 //! **Does not know:** policies, plans, the gate, the ledger.
 
 mod absences;
+mod base_storages;
 mod bulk_actions;
 pub mod client;
 mod counted;
@@ -55,6 +56,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use absences::Absences;
+use base_storages::BaseStorages;
 use bulk_actions::BulkActions;
 use client::Client;
 pub use counted::{CallCounts, CountingTransport};
@@ -205,6 +207,7 @@ struct ResultCache {
     /// A storage in that poll had a content type of PVE 9.3.
     has_volume_types: bool,
     bulk_actions: BulkActions,
+    base_storages: BaseStorages,
     /// The number of jobs that are asking a host about a `stopall` task.
     stopall_checks: usize,
     /// The uptime in each node's last report to the cluster, and when that report was first seen.
@@ -289,8 +292,16 @@ impl ResultCache {
     }
 
     /// Stores the result of a job, unless hosts were renamed since the job began.
-    fn store_answer(&mut self, question: &Question, found: StampedAnswer, names_generation: u64) {
+    fn store_answer(
+        &mut self,
+        question: &Question,
+        mut found: StampedAnswer,
+        names_generation: u64,
+    ) {
         if self.names_generation == names_generation {
+            if let Ok(answer) = &mut found.answer {
+                self.base_storages.complete(answer, &mut self.answers);
+            }
             self.unshown.insert(question.clone());
             self.answers.insert(question.clone(), found);
         }

@@ -551,6 +551,8 @@ impl<'a> ApiJob<'a> {
                     kind: entry.kind,
                     disabled: entry.disabled,
                     hosts,
+                    content: entry.content,
+                    base: entry.base,
                 },
             )
         };

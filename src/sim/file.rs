@@ -322,6 +322,9 @@ pub struct StorageFile {
     /// This guest serves it: the storage is active only while the guest runs and has booted.
     #[serde(default)]
     pub served_by_guest: Option<Vmid>,
+    /// It lies on this storage, as LVM does on a LUN, and is active only while that one is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub base: Option<String>,
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]

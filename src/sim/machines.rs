@@ -380,7 +380,7 @@ impl World {
                 && guest
                     .disks
                     .iter()
-                    .filter_map(|disk| self.storages.get(&disk.storage))
+                    .flat_map(|disk| self.storage_and_base(&disk.storage))
                     .any(|storage| storage.file.served_by.as_ref() == Some(name))
             {
                 return Some(format!("guest {} used its storage", guest.vmid));

@@ -73,7 +73,7 @@ impl World {
     fn storage_servers(&self, user: &Guest) -> Vec<Vmid> {
         user.disks
             .iter()
-            .filter_map(|disk| self.storages.get(&disk.storage))
+            .flat_map(|disk| self.storage_and_base(&disk.storage))
             .filter_map(|storage| storage.file.served_by_guest)
             .filter(|server| *server != user.vmid)
             .collect()

@@ -637,7 +637,18 @@ impl World {
         let is_up = |server: &HostName| self.phase(server).is_some_and(Phase::in_cluster);
         let is_served = file.served_by.as_ref().is_none_or(is_up)
             && file.served_by_guest.is_none_or(|guest| self.is_serving(guest));
-        is_on_host && storage.active && !file.disabled && is_served
+        let is_base_active =
+            self.base_of(storage).is_none_or(|base| self.storage_active(base, host));
+        is_on_host && storage.active && !file.disabled && is_served && is_base_active
+    }
+
+    fn base_of(&self, storage: &Storage) -> Option<&Storage> {
+        self.storages.get(storage.file.base.as_ref()?)
+    }
+
+    /// The storage with this `name`, and the one on which it lies.
+    pub(crate) fn storage_and_base(&self, name: &str) -> impl Iterator<Item = &Storage> {
+        std::iter::successors(self.storages.get(name), |storage| self.base_of(storage))
     }
 }
 

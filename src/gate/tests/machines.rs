@@ -105,7 +105,7 @@ fn a_machine_stays_on_if_corosync_conf_names_it_as_the_server_of_the_qdevice() {
 #[test]
 fn a_disabled_storage_is_not_mounted() {
     let mut world = machine_off();
-    let tank = StorageConfig { server: None, kind: "nfs".into(), disabled: true, hosts: None };
+    let tank = StorageConfig { disabled: true, ..StorageConfig::plain("nfs") };
     world.answer(Question::Storages, Answer::Storages([("tank".to_owned(), tank)].into()));
     assert_eq!(world.verdict(), "cleared");
 }

@@ -372,11 +372,15 @@ impl ChangeDetector<'_> {
     /// Whether a host that comes up waits for this storage. It does not wait for one that was
     /// missing the last time too, or that a guest serves: guests start only on a ready host.
     fn is_awaited(&self, record: &HostRecord, storage: &String) -> bool {
+        let config = self.seen.storage_configs().and_then(|configs| configs.get(storage));
+        let base = config.and_then(|config| config.base.as_ref());
+
         !record.missing_storages.contains(storage)
             && !self
                 .policy
                 .into_iter()
                 .flat_map(|policy| policy.guest_rules())
-                .any(|rule| rule.serves.contains(storage))
+                .flat_map(|rule| &rule.serves)
+                .any(|served| served == storage || Some(served) == base)
     }
 }

@@ -16,9 +16,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::{
-    Answer, HostName, Observation, ObservedStorage, Question, RunState, StorageConfig,
-};
+use spot_model::{HostName, Observation, ObservedStorage, Question, RunState, StorageConfig};
 use spot_policy::{BusyWhen, Serves};
 
 use super::desired::DesiredState;
@@ -102,9 +100,7 @@ pub fn configured_at<'a>(
     host: &HostName,
     further: &[String],
 ) -> Vec<(&'a String, &'a StorageConfig)> {
-    let Some(Answer::Storages(storages)) = seen.last_answer(&Question::Storages) else {
-        return Vec::new();
-    };
+    let Some(storages) = seen.storage_configs() else { return Vec::new() };
 
     let of_host =
         seen.hosts.get(host).into_iter().flat_map(|host| host.address.iter().chain([&host.node]));

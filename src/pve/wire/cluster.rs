@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
-use spot_model::{BackupSelection, DeviceLink, Vmid};
+use spot_model::{BackupSelection, DeviceLink, StorageContent, Vmid};
 
 use super::{Scalar, data, flag, number, text};
 
@@ -539,6 +539,9 @@ pub struct StorageEntry {
     pub kind: String,
     pub disabled: bool,
     pub nodes: Option<Vec<String>>,
+    pub content: StorageContent,
+    /// The storage of its base volume.
+    pub base: Option<String>,
 }
 
 /// The address of the server of a storage. An iSCSI storage has a `portal` instead of a `server`,
@@ -570,6 +573,10 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         server: Option<String>,
         #[serde(default, deserialize_with = "text")]
         portal: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        content: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        base: Option<String>,
     }
 
     let parse = |entry: Entry| {
@@ -580,6 +587,8 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
             kind: entry.kind.unwrap_or_default(),
             disabled: entry.disable == Some(true),
             nodes: nodes.map(|nodes| list_items(Some(&nodes)).map(str::to_owned).collect()),
+            content: StorageContent::parse(entry.content.as_deref()),
+            base: entry.base.and_then(|volume| Some(volume.split_once(':')?.0.to_owned())),
         })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()

@@ -103,6 +103,14 @@ impl WorldFile {
             for host in storage.hosts.iter().flatten().chain(server) {
                 self.require_host(host, &what)?;
             }
+
+            if let Some(base) = &storage.base
+                && !self.storages.iter().any(|other| other.name == *base && other.base.is_none())
+            {
+                return Err(format!(
+                    "the `base` of {what} is `{base}`; name a storage that has no `base` itself"
+                ));
+            }
         }
         Ok(())
     }

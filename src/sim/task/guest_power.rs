@@ -40,12 +40,11 @@ impl World {
 
     /// PVE's error if a storage, a PCI device or a lock keeps a guest from starting right now.
     fn start_obstacle(&self, guest: &Guest) -> Option<String> {
-        for disk in &guest.disks {
-            let Some(storage) = self.storages.get(&disk.storage) else { continue };
+        for storage in guest.disks.iter().flat_map(|disk| self.storage_and_base(&disk.storage)) {
             let has_server =
                 storage.file.served_by.is_some() || storage.file.served_by_guest.is_some();
             if has_server && !self.storage_active(storage, &guest.host) {
-                return Some(format!("storage '{}' is not online", disk.storage));
+                return Some(format!("storage '{}' is not online", storage.file.name));
             }
         }
 

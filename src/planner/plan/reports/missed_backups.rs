@@ -554,7 +554,7 @@ policies:
             let guest = ObservedGuest::plain(GuestKind::Ct, host.into(), RunState::Running);
             seen.guests.insert(Vmid(vmid), guest);
         }
-        let nas = StorageConfig { server: None, kind: "nfs".into(), disabled, hosts: None };
+        let nas = StorageConfig { disabled, ..StorageConfig::plain("nfs") };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
 
         let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {

@@ -151,7 +151,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
         }],
         ..Replications::default()
     });
-    let enabled = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
+    let enabled = StorageConfig::plain("nfs");
     let uses =
         spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
 
@@ -303,7 +303,7 @@ fn work_on_other_hosts_blocks_no_power_off() {
 #[test]
 fn a_reported_block_stands_until_the_new_answer() {
     let mut seen = quiet();
-    let config = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
+    let config = StorageConfig::plain("nfs");
     answer(&mut seen, Question::Storages, Answer::Storages([("media".to_owned(), config)].into()));
     let policy = policy(SERVES);
     let before = PreviousTurn::default();
