@@ -1,13 +1,19 @@
 //! How far the hooks of a host have got.
 
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HookPoint, HookRun};
 
 use super::failure::{AttemptKind, Failure};
+use super::learned::keep_sample;
 
 /// How often a hook of `after_on` is tried. After that it is reported, and the next one runs.
 pub const AFTER_ON_TRIES: u32 = 3;
+/// No hook may run for longer, so a longer time comes from a step of the clock.
+const LONGEST_RUN: Duration = Duration::from_mins(30);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -30,6 +36,9 @@ pub struct HookRecord {
     /// When the last hook ended. A hook may change the host, so older observations may be out of
     /// date.
     pub ended_at: Option<Timestamp>,
+    /// How long the latest successful runs of each hook of `after_on` took; the newest last.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub run_seconds: BTreeMap<String, VecDeque<u64>>,
 }
 
 impl HookRecord {
@@ -61,6 +70,11 @@ impl HookRecord {
         has_failed.then(|| failed.chain(&self.due).cloned().collect())
     }
 
+    /// How long `hook` has taken at most in its latest runs after a boot; `None` if it had none.
+    pub fn longest_run(&self, hook: &str) -> Option<Duration> {
+        self.run_seconds.get(hook)?.iter().copied().max().map(Duration::from_secs)
+    }
+
     pub(super) fn started(&mut self, run: HookRun, after_on: &[String]) {
         if run.point == HookPoint::BeforeOff {
             self.owed = self.owed_and(after_on);
@@ -85,6 +99,9 @@ impl HookRecord {
             (HookPoint::BeforeOff, Some(_)) => {}
             (HookPoint::AfterOn, None) => {
                 self.settle(&run.hook);
+                let seconds = u64::try_from(at.duration_since(run.since).as_secs()).unwrap_or(0);
+                let seconds = seconds.min(LONGEST_RUN.as_secs());
+                keep_sample(self.run_seconds.entry(run.hook).or_default(), seconds);
             }
             // Other hooks became due ahead of this one while it ran. Its failure is not counted,
             // because `failure` belongs to the first due hook; it runs again after them.

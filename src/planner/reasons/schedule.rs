@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::{HostName, Tier};
 use spot_policy::calendar::Opening;
-use spot_policy::{HostSettings, Rule, ScheduledWindow};
+use spot_policy::{HostSettings, Policy, Rule, ScheduledWindow};
 
 use super::backup_needs;
 use super::facts::Facts;
@@ -14,11 +14,15 @@ use super::order::Wish;
 use super::outage;
 use super::pause::{allows_staying_on, pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::{HostRecord, SHORTEST_SLEEP};
+use crate::ledger::{HookRecord, HostRecord, SHORTEST_SLEEP};
 
 /// The assumed duration of a shutdown and of a boot until they have been measured.
 const DEFAULT_SHUTDOWN_SECONDS: u64 = 120;
 const DEFAULT_BOOT_SECONDS: u64 = 180;
+/// The hooks of `after_on` that have never run are together assumed to take this long.
+const UNMEASURED_HOOK_TIME: Duration = Duration::from_mins(5);
+/// Each measured hook gets this margin, because no two runs take equally long.
+const HOOK_MARGIN: Duration = Duration::from_secs(15);
 /// On a host that is on already, a backup server gets at least this long to start.
 const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 
@@ -215,6 +219,30 @@ pub(crate) fn end_of_min_on(
 
 pub(crate) fn boot_time(record: &HostRecord) -> Duration {
     Duration::from_secs(record.boot_seconds().unwrap_or(DEFAULT_BOOT_SECONDS))
+}
+
+/// The expected time of the hooks for which `host` is woken earlier.
+pub(crate) fn hook_time(policy: &Policy, host: &HostName, record: &HookRecord) -> Duration {
+    let runs = awaited_hooks(policy, host).iter().filter_map(|hook| record.longest_run(hook));
+    let measured: Duration = runs.map(|run| run + HOOK_MARGIN).sum();
+    if has_unmeasured_hook(policy, host, record) {
+        measured + UNMEASURED_HOOK_TIME
+    } else {
+        measured
+    }
+}
+
+pub(crate) fn has_unmeasured_hook(policy: &Policy, host: &HostName, record: &HookRecord) -> bool {
+    awaited_hooks(policy, host).iter().any(|hook| record.longest_run(hook).is_none())
+}
+
+/// The `after_on` hooks of `host`, if a backup or a storage may depend on them. Its own guests do
+/// not wait for them.
+fn awaited_hooks<'p>(policy: &'p Policy, host: &HostName) -> &'p [String] {
+    policy
+        .host(host)
+        .filter(|settings| !settings.serves.is_empty() || policy.backups(host).next().is_some())
+        .map_or(&[], |settings| &settings.after_on)
 }
 
 /// Whether a person or a signal keeps `host` off against routine, such as making room for guests.

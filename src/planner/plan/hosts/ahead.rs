@@ -1,11 +1,11 @@
 //! Wakes ahead of a window: how early a wake begins so that all guests are there when the window
 //! opens.
 //!
-//! The lead is learned: the slowest of the latest boots with a margin, plus the transfer time of
-//! the guests at the measured speed of their links, plus the delay of the last estimates. A host
-//! whose boot was never measured is woken five minutes ahead. The estimate is fixed once the first
-//! packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel the
-//! wake.
+//! The lead is learned: the slowest of the latest boots with a margin, plus the time of the
+//! `after_on` hooks that a backup or a storage may need, plus the transfer time of the guests at
+//! the measured speed of their links, plus the delay of the last estimates. A host whose boot was
+//! never measured is woken five minutes ahead. The estimate is fixed once the first packet is sent:
+//! as guests arrive fewer are left to move, and a shrinking lead would cancel the wake.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,18 +18,18 @@ use spot_policy::calendar::Opening;
 use spot_policy::{HostSettings, WakeAhead};
 
 use super::wake::end_of_min_off;
-use crate::ledger::{Entry, ExpectedWake, HostRecord};
+use crate::ledger::{Entry, ExpectedWake, HookRecord, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
 use crate::plan::guests::pacing::{bandwidth, link, overhead};
 use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::obstacle::may_restart;
-use crate::reasons::schedule::is_remainder_too_short;
+use crate::reasons::schedule::{hook_time, is_remainder_too_short};
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, Rank, ReasonSource, backup_needs, outage, pauses, requests};
 
-/// For this long after a storage server has come up, its boot counts as at least
-/// [`UNMEASURED_BOOT_TIME`].
+/// For this long after a storage server has come up, its boot and its hooks count as at least as
+/// long as if they had never been measured.
 const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
 /// How early a host is woken whose boot was never measured.
 const UNMEASURED_BOOT_TIME: Duration = Duration::from_secs(300);
@@ -50,6 +50,7 @@ pub struct WakeEstimate {
     pub policy: String,
     /// When the window opens and all guests are there.
     pub opens: Timestamp,
+    /// The boot, and the `after_on` hooks that follow it.
     pub boot_seconds: u64,
     pub guests: u32,
     pub move_seconds: u64,
@@ -114,7 +115,7 @@ fn lead(
         WakeAhead::Auto => {
             let incoming = incoming_by_host.get(host).map_or(0, |incoming| incoming.seconds);
             let after_boot = Duration::from_secs(incoming + record.late_seconds());
-            (storage_boot_time(facts, host) + boot_time(record, settings) + after_boot)
+            (storage_boot_time(facts, host) + boot_and_hooks(facts, host, settings) + after_boot)
                 .min(LONGEST_LEAD)
         }
     };
@@ -130,10 +131,19 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
         // `host` must not shrink then, because that would cancel its wake.
         let has_just_booted =
             record.member && record.since.is_some_and(|since| facts.now < since + JUST_BOOTED_FOR);
-        let at_least = if has_just_booted { UNMEASURED_BOOT_TIME } else { Duration::ZERO };
-        Some(boot_time(record, settings).max(at_least))
+        let unmeasured =
+            UNMEASURED_BOOT_TIME + hook_time(facts.policy, machine, &HookRecord::default());
+        let at_least = if has_just_booted { unmeasured } else { Duration::ZERO };
+        Some(boot_and_hooks(facts, machine, settings).max(at_least))
     };
     servers(facts, host).filter_map(boot_time_of).max().unwrap_or_default()
+}
+
+/// The expected time from the wake of a host until it can be used. Its hooks may have to unlock or
+/// enable a storage first.
+fn boot_and_hooks(facts: &Facts<'_>, host: &HostName, settings: &HostSettings) -> Duration {
+    let record = facts.ledger.host(host);
+    boot_time(record, settings) + hook_time(facts.policy, host, &record.hooks)
 }
 
 /// The expected boot time of a host.
@@ -250,7 +260,7 @@ fn estimate(
     let mut estimate = WakeEstimate {
         policy,
         opens,
-        boot_seconds: boot_time(record, settings).as_secs(),
+        boot_seconds: boot_and_hooks(ctx, host, settings).as_secs(),
         guests: incoming.guests,
         move_seconds: incoming.seconds,
         late_seconds: record.late_seconds(),

@@ -28,7 +28,9 @@ use crate::reasons::activity::{WATCHES_FOR, use_state};
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::reasons::pause::{ActivePause, allows_staying_on, pauses};
-use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
+use crate::reasons::schedule::{
+    boot_time, end_of_min_on, has_unmeasured_hook, hook_time, shortest_sleep, sleep_before_backups,
+};
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
     DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, early_end, idle, outage,
@@ -115,6 +117,8 @@ pub struct HostOutlook {
     pub drain_time: Duration,
     /// How long before a window it is woken.
     pub lead: Duration,
+    /// How much earlier it may be woken once the time of its `after_on` hooks is known.
+    pub lead_may_grow_by: Duration,
     /// How long before the backups of each policy the host is woken.
     pub backup_leads: BTreeMap<String, Duration>,
 }
@@ -229,6 +233,9 @@ impl HostOutlook {
         outlook.lead = ctx.lead(host);
         if outlook.terms.fixed_lead.is_none() {
             outlook.allow_for_starts(ctx, host);
+            if has_unmeasured_hook(ctx.policy, host, &record.hooks) {
+                outlook.lead_may_grow_by = outlook.terms.hooks_after_boot;
+            }
         }
 
         HostOutlook {
@@ -292,7 +299,9 @@ impl HostOutlook {
         // A wake that has begun keeps its whole lead until the window opens.
         let has_begun = record.expected.as_ref().is_some_and(|wake| ctx.now < wake.opens);
         let boot = match record.boot_seconds() {
-            Some(measured) if has_begun => Duration::from_secs(measured),
+            Some(measured) if has_begun => {
+                Duration::from_secs(measured) + hook_time(ctx.policy, host, &record.hooks)
+            }
             Some(_) | None => self.lead.saturating_sub(Duration::from_secs(seconds_for_incoming)),
         };
 

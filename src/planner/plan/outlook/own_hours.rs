@@ -12,7 +12,7 @@ use spot_model::HostName;
 use spot_policy::Policy;
 use spot_policy::calendar::Opening;
 
-use super::host::{Assumption, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
+use super::host::{Assumption, Ending, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
 use super::settings::{ScheduleTerms, WindowCertainty};
 use crate::ledger::OnKind;
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
@@ -214,7 +214,11 @@ impl<'a> OwnHours<'a> {
         );
         if let Some(first) = parts.first().filter(|first| is_planned && first.start == times.start)
         {
-            let lead = shown_lead(lead.unwrap_or(outlook.lead));
+            let growth = match assumption.ending {
+                Ending::Early => Duration::ZERO,
+                Ending::Late => outlook.lead_may_grow_by,
+            };
+            let lead = shown_lead(lead.unwrap_or(outlook.lead) + growth);
             let delay = if assumption.is_hindered { outlook.terms.min_off } else { Duration::ZERO };
             let lead = lead.saturating_sub(shown_lead(delay));
             let gap = outlook.shortest_gap_if(assumption.ending);
