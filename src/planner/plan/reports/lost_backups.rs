@@ -217,7 +217,7 @@ impl<'a> Run<'a> {
             return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
         }
         // The cluster does not get the tasks of a host that runs outside it, until that is back.
-        if is_outside(self.ctx.seen, self.ctx.ledger, host) {
+        if may_run_outside(self.ctx, host) {
             return None;
         }
         self.result_while_off(host, task.is_some())
@@ -554,6 +554,15 @@ fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     !record.member
         && record.since.is_none_or(|since| since < at)
         && !is_outside(ctx.seen, ctx.ledger, host)
+}
+
+/// Whether `host` is on outside the cluster, or is lost and has not been asked about that yet, as
+/// after a restart of the service.
+fn may_run_outside(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let can_be_asked = ctx.seen.hosts.get(host).is_some_and(|observed| observed.has_url);
+    let is_unasked = can_be_asked && ctx.seen.age(&Question::Up(host.clone())).is_none();
+    is_outside(ctx.seen, ctx.ledger, host)
+        || (is_unasked && ctx.ledger.host(host).is_out_of_reach())
 }
 
 /// Whether the owner has chosen to do without this host.
