@@ -104,6 +104,11 @@ pub(super) const ROWS: &[Row] = &[
         "give that guest a window for the job, or run the job at another time",
     ),
     (
+        "backup_missed/quiet",
+        "backup job {job} ({time}) needs {host}, and its `quiet` hours prevent the wake for that job",
+        "shorten `quiet` of {host} so that it can boot before the job, or run the job at another time",
+    ),
+    (
         "backup_missed/untimed",
         "PVE shows no next run for backup job {job}, so no host is kept on or woken for it",
         "open {job} under Datacenter → Backup and save it once; that converts a job from before PVE 7.1",

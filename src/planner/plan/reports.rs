@@ -10,6 +10,7 @@ pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
+mod quiet_hours;
 pub(super) mod returning_guests;
 pub mod rule_effects;
 pub(super) mod stuck_voters;

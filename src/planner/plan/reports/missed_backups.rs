@@ -15,6 +15,7 @@ use spot_model::{BackupJob, HostName, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::immobile_guests::for_guest;
+use super::quiet_hours::prevent_wake;
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
@@ -87,20 +88,60 @@ fn missed_on_host(
     let mut missed: Vec<_> =
         missed_while_kept_off(ctx, voters, host, job, at).or(drained).into_iter().collect();
     // A lost host has a warning of its own, and no policy would bring it back.
-    if !sleeps_through(ctx, voters, host, job) || ctx.ledger.host(host).presence() == Presence::Lost
-    {
+    if ctx.ledger.host(host).presence() == Presence::Lost {
         return missed;
     }
 
-    let asleep = server_asleep(ctx, host, job, at)
-        .or_else(|| guests_asleep(ctx, host, job, at))
-        .or_else(|| disks_asleep(ctx, voters, host, job, at));
+    let asleep = if sleeps_through(ctx, voters, host, job) {
+        missed_without(ctx, voters, host, job, at)
+    } else {
+        missed_in_quiet_hours(ctx, voters, host, job, at)
+    };
     if !is_set_aside_and_off(ctx, host) {
         missed.extend(asleep);
     } else if asleep.is_some() && missed.is_empty() {
         missed.extend(missed_while_set_aside(ctx, host, job, at));
     }
     missed
+}
+
+/// What the run of a job misses if `host` is off at that time.
+fn missed_without(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    server_asleep(ctx, host, job, at)
+        .or_else(|| guests_asleep(ctx, host, job, at))
+        .or_else(|| disks_asleep(ctx, voters, host, job, at))
+}
+
+/// A run that needs `host`, for which its schedule would wake it but for its quiet hours.
+fn missed_in_quiet_hours(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    if is_set_aside_and_on(ctx, host) || !prevent_wake(ctx, voters, host, job, at) {
+        return None;
+    }
+
+    // PVE repeats a run after the next boot, and the wakes for this job never bring one.
+    let has_hours =
+        ctx.policy.rules().iter().any(|rule| rule.hosts.contains(host) && !rule.run.is_empty());
+    let job = &BackupJob { repeats: job.repeats && has_hours, ..job.clone() };
+    missed_without(ctx, voters, host, job, at)?;
+    Some(blocked!("backup_missed/quiet", host, job = job.id, time = format!("{at:.0}")))
+}
+
+/// Whether `host` stays on until the owner ends its freeze or drain.
+fn is_set_aside_and_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    record.member && (record.is_frozen() || record.drained().is_some())
 }
 
 /// Whether `host` is off, and no policy wakes it until the owner ends its freeze or drain.
@@ -378,9 +419,7 @@ pub fn sleeps_through(
     host: &HostName,
     job: &BackupJob,
 ) -> bool {
-    let record = ctx.ledger.host(host);
-    let is_kept_on = record.member && (record.drained().is_some() || record.is_frozen());
-    !is_kept_on
+    !is_set_aside_and_on(ctx, host)
         && !is_on_for(ctx, host, job)
         && job.next_run.is_none_or(|at| {
             !is_on_at(ctx.policy, voters, host, at) && !is_leased_at(ctx, voters, host, at)

@@ -1,0 +1,24 @@
+# The quiet hours of host3 cover its backup. The owner is warned in the evening, and shortens them.
+home: reference
+guests: [{ vmid: 130, kind: vm, name: games, host: host3, state: stopped, disks: [{ storage: nas }] }]
+backups: [{ id: nightly, schedule: "03:00", storage: nas, vmid: "130", lasts: 10m }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, quiet: [{ from: "22:00", to: "07:00" }] }
+  policies:
+    - { name: backups, hosts: [host3], for_backups: { storage: nas } }
+begins: Mon 19:00
+events:
+  - at: "Mon 21:00"
+    policy:
+      hosts:
+        host1: { tier: low }
+        host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+        host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, quiet: [{ from: "22:00", to: "02:00" }] }
+ends: Tue 04:30
+expect:
+  - { until: "Mon 21:00", warned: [backup_missed], of: [host3] }
+  - { from: "Mon 21:00", over: [host3], backed_up: [130] }

@@ -1,0 +1,17 @@
+# host3 is woken before its quiet hours. Its window ends so shortly before the backup that it stays on. That needs no warning.
+home: reference
+guests: [{ vmid: 130, kind: vm, name: games, host: host3, state: stopped, disks: [{ storage: nas }] }]
+backups: [{ id: nightly, schedule: "03:00", storage: nas, vmid: "130", lasts: 10m }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, quiet: [{ from: "22:00", to: "07:00" }] }
+  policies:
+    - { name: backups, hosts: [host3], for_backups: { storage: nas } }
+    - { name: late, hosts: [host3], run: [{ from: "21:00", to: "02:40" }] }
+begins: Mon 19:00
+ends: Tue 04:30
+expect:
+  - { backed_up: [130] }
