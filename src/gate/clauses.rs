@@ -177,7 +177,15 @@ fn is_commanded(input: &ClauseInput<'_>) -> bool {
         let serves_commanded_host = |storage: &ObservedStorage| {
             uses.storages.contains(&storage.name) && input.bounds.commanded.contains(&storage.host)
         };
-        if input.seen.storages.iter().any(serves_commanded_host) {
+        // PVE does not list a storage that is disabled until the hooks of its machine have run.
+        let configs = input.seen.storage_configs().into_iter().flatten();
+        let will_serve_commanded_host = configs
+            .filter(|(name, config)| config.disabled && uses.storages.contains(*name))
+            .any(|(_, config)| {
+                let mut commanded = input.bounds.commanded.iter();
+                commanded.any(|host| !input.seen.is_machine(host) && config.is_for(host))
+            });
+        if input.seen.storages.iter().any(serves_commanded_host) || will_serve_commanded_host {
             return true;
         }
     }

@@ -6,7 +6,7 @@
 //! the refusal, starts the next attempt sooner. A refusal that needed no reports is simply checked
 //! again in the next turn. If guests were stopped in vain, the next attempt is hours away.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -59,10 +59,14 @@ impl PowerOffWatch {
         let awaits_answers =
             |host: &HostName| !seen.is_complete() || plan.awaits(&Move::PowerOff(host.clone()));
         self.waits.retain(|host, _| waiting.contains_key(host) || awaits_answers(host));
+        let mut left_mounted = BTreeSet::new();
         for (host, block) in waiting {
             let since = *self.waits.entry(host.clone()).or_insert(now);
             if now < since + POWER_OFF_WAITS_AT_MOST {
                 continue;
+            }
+            if block.code == BlockCode::StorageMounted && ledger.host(&host).prepares_sleep() {
+                left_mounted.insert(host.clone());
             }
             if waiting_costs_the_owner(ledger, &host) {
                 let in_vain = blocked!("rest_in_vain", host, why = block.sentence);
@@ -76,7 +80,11 @@ impl PowerOffWatch {
         for (host, block) in abandoned {
             self.waits.remove(&host);
             plan.transitions.sleeping.remove(&host);
-            entries.push(declined_entry(host, block, seen, ledger, now));
+            let declined = DeclinedPowerOff {
+                left_mounted: left_mounted.contains(&host),
+                ..declined_power_off(&host, block, seen, ledger, now)
+            };
+            entries.push(Entry::PowerOffDeclined { host, declined });
         }
         entries
     }
@@ -111,20 +119,20 @@ pub(super) fn drop_reports_before_retry(seen: &mut Observation, ledger: &Ledger)
     });
 }
 
-/// The entry that records why the power-off of `host` was abandoned, and when it is tried again.
-fn declined_entry(
-    host: HostName,
+/// Why the power-off of `host` was abandoned, and when it is tried again.
+fn declined_power_off(
+    host: &HostName,
     block: Blocked,
     seen: &Observation,
     ledger: &Ledger,
     now: Timestamp,
-) -> Entry {
+) -> DeclinedPowerOff {
     // If guests were stopped or hooks have run, no facts are recorded: undoing that would change
     // those facts and trigger a new attempt at once.
-    let rests_on = if waiting_costs_the_owner(ledger, &host) {
+    let rests_on = if waiting_costs_the_owner(ledger, host) {
         None
     } else {
-        Some(fingerprint(&host, seen, ledger))
+        Some(fingerprint(host, seen, ledger))
     };
 
     let mut declined = DeclinedPowerOff {
@@ -132,12 +140,12 @@ fn declined_entry(
         why: block.sentence,
         remedy: block.remedy,
         rests_on,
-        ..DeclinedPowerOff::after(ledger.host(&host).declined.as_ref(), now)
+        ..DeclinedPowerOff::after(ledger.host(host).declined.as_ref(), now)
     };
-    if ledger.stopped_for_power_off(&host).is_some() {
+    if ledger.stopped_for_power_off(host).is_some() {
         declined.again = declined.pause_ends(AttemptKind::DrainWithStops);
     }
-    Entry::PowerOffDeclined { host, declined }
+    declined
 }
 
 /// Whether the owner is without something while the power-off of `host` waits: guests that were

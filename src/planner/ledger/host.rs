@@ -551,7 +551,10 @@ impl HostRecord {
             Entry::DrainAbandoned { why, .. } => {
                 self.failed(at, AttemptKind::AbandonedDrain, Some(why.clone()));
             }
-            Entry::PowerOffDeclined { declined, .. } => self.declined = Some(declined.clone()),
+            Entry::PowerOffDeclined { declined, .. } => {
+                self.hooks.left_mounted |= declined.left_mounted;
+                self.declined = Some(declined.clone());
+            }
             other => debug_assert!(false, "{other:?} is not about one host alone"),
         }
     }

@@ -6,6 +6,10 @@
 //! about to be. Any other kind of storage is needed by the guests that use it, and by a host that
 //! boots: PVE starts its guests before `spot` can read what they use.
 //!
+//! The hooks of a machine may disable its storage while it sleeps. The mount is then no reason, so
+//! that they get to run, unless it is a [`LastingMount`]. PVE does not list a disabled storage, but
+//! the guests that need it still wake its server.
+//!
 //! A server that is itself a host of the cluster gets a reason only until it is up and those guests
 //! run. After that the inhibitors keep it on. A lasting reason would draw guests to it, and might
 //! end just when they have moved. A guest that serves a storage is needed by the same guests
@@ -16,9 +20,12 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::{HostName, Observation, ObservedStorage, Question, RunState, StorageConfig};
-use spot_policy::{BusyWhen, Serves};
+use spot_model::{
+    BackupJob, HostName, Observation, ObservedStorage, Question, RunState, StorageConfig,
+};
+use spot_policy::{BusyWhen, HostSettings, Serves};
 
+use super::backup_resume::jobs_of;
 use super::desired::DesiredState;
 use super::facts::{Facts, Guest};
 use super::order::Wish;
@@ -64,21 +71,71 @@ fn are_storages_read_since_hooks(facts: &Facts<'_>, host: &HostName) -> bool {
         && facts.seen.was_asked_since(&Question::Storages, ended)
 }
 
+/// Whether a host has the hooks to disable a storage before it sleeps, and to enable it again.
+pub fn may_switch_storages(settings: &HostSettings) -> bool {
+    !settings.before_off.is_empty() && !settings.after_on.is_empty()
+}
+
+/// A storage for guests on one of the hosts that get it from its server.
+#[derive(Clone, Copy)]
+pub struct ServedStorage<'a> {
+    pub name: &'a String,
+    pub host: &'a HostName,
+    kind: Option<&'a str>,
+    /// If not, the `after_on` hooks of its server are expected to enable it.
+    pub is_enabled: bool,
+}
+
+impl ServedStorage<'_> {
+    /// Whether its host has it mounted while it is enabled.
+    pub fn is_mounted(self) -> bool {
+        self.kind.is_some_and(|kind| MOUNTED.contains(&kind))
+    }
+}
+
 /// The storages for guests that `server` serves, once for each other host that has them.
 pub fn served<'a>(
     facts: &Facts<'a>,
     server: &'a HostName,
-) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
-    let storages = facts.seen.storages.iter().filter(move |storage| storage.host != *server);
+) -> impl Iterator<Item = ServedStorage<'a>> + use<'a> {
+    let seen = facts.seen;
+    let settings = facts.policy.host(server);
+    let has_hooks = settings.is_some_and(may_switch_storages);
     let names =
-        facts.policy.host(server).into_iter().flat_map(|settings| &settings.serves).filter_map(
+        settings.into_iter().flat_map(|settings| &settings.serves).filter_map(
             |served| match served {
                 Serves::Storage { name, busy_when: BusyWhen::Guests } => Some(name),
                 Serves::Storage { busy_when: BusyWhen::Backups, .. } | Serves::Qnetd => None,
             },
         );
 
-    names.flat_map(move |name| storages.clone().filter(move |storage| storage.name == *name))
+    let on_each_host = move |name: &'a String| {
+        let is_disabled = has_hooks && where_enabled(seen, name).next().is_none();
+        let disabled = is_disabled.then(|| where_configured(seen, name));
+        where_enabled(seen, name).chain(disabled.into_iter().flatten())
+    };
+    names.flat_map(on_each_host).filter(move |storage| storage.host != server)
+}
+
+fn where_enabled<'a>(
+    seen: &'a Observation,
+    name: &'a String,
+) -> impl Iterator<Item = ServedStorage<'a>> {
+    seen.storages.iter().filter(move |listed| listed.name == *name).map(move |listed| {
+        ServedStorage { name, host: &listed.host, kind: listed.kind.as_deref(), is_enabled: true }
+    })
+}
+
+/// A disabled storage, once for each host that will have it when it is enabled.
+fn where_configured<'a>(
+    seen: &'a Observation,
+    name: &'a String,
+) -> impl Iterator<Item = ServedStorage<'a>> {
+    let config = seen.storage_configs().and_then(|configs| configs.get(name));
+    seen.hosts.keys().filter(|host| !seen.is_machine(host)).filter_map(move |host| {
+        let config = config.filter(|config| config.is_for(host))?;
+        Some(ServedStorage { name, host, kind: Some(&config.kind), is_enabled: false })
+    })
 }
 
 /// The storages that a guest serves, once for each host that has them.
@@ -123,11 +180,65 @@ pub fn servers<'a>(facts: &'a Facts<'a>, host: &'a HostName) -> impl Iterator<It
         .seen
         .machines
         .keys()
-        .filter(move |machine| served(facts, machine).any(|storage| storage.host == *host))
+        .filter(move |machine| served(facts, machine).any(|storage| storage.host == host))
 }
 
 pub fn is_mounted(storage: &ObservedStorage) -> bool {
     storage.kind.as_deref().is_some_and(|kind| MOUNTED.contains(&kind))
+}
+
+/// Why a mounted storage keeps its server on.
+pub enum LastingMount<'a> {
+    /// No hook is expected to disable it.
+    Plain,
+    /// A power-off was tried under this policy, and the hooks left it enabled.
+    LeftEnabled,
+    /// This job writes to it, or may read disks there.
+    Backup(&'a BackupJob),
+}
+
+/// Why the mounts of a `storage` for guests keep `server` on; `None` if that is left to its
+/// `before_off` hooks, which may disable it.
+pub fn lasting_mount<'a>(
+    facts: &Facts<'a>,
+    server: &HostName,
+    storage: &str,
+) -> Option<LastingMount<'a>> {
+    if facts.policy.host(server).is_none_or(|settings| settings.before_off.is_empty()) {
+        return Some(LastingMount::Plain);
+    }
+    // A mount gives a host of the cluster no reason, so its hooks always get to run.
+    if !facts.seen.is_machine(server) {
+        return None;
+    }
+
+    if facts.ledger.host(server).hooks.left_mounted {
+        return Some(LastingMount::LeftEnabled);
+    }
+    if facts.seen.gap(&Question::BackupJobs).is_some() {
+        return Some(LastingMount::Plain);
+    }
+    let mut jobs = facts.ledger.backups.jobs.iter().filter(|job| job.enabled);
+    jobs.find(|job| is_used_by(facts, storage, job)).map(LastingMount::Backup)
+}
+
+/// Whether `job` writes to `storage`, or may read a disk there. A guest whose configuration is
+/// unknown counts only while its host is on: that host's wake would wake the server for it too.
+fn is_used_by(facts: &Facts<'_>, storage: &str, job: &BackupJob) -> bool {
+    let may_have_disk = |guest: Guest<'_>| match facts.seen.guest_facts(guest.vmid) {
+        Some(config) => config.needed_for_backup.contains(storage),
+        None => {
+            let mut listed = facts.seen.storages.iter();
+            facts.seen.is_member(&guest.host)
+                && listed.any(|listed| listed.name == storage && listed.host == guest.host)
+        }
+    };
+
+    job.storage.as_deref() == Some(storage)
+        || facts
+            .guests()
+            .filter(|guest| job.covers(&guest.host, guest.vmid, guest.pool.as_deref()))
+            .any(may_have_disk)
 }
 
 /// Whether `server` would have to be on as long as `host` is: for a mount, or for a guest of
@@ -146,10 +257,14 @@ pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) ->
         }
 
         // A mount needs its server all the time, unless a `before_off` hook may disable it.
-        if settings.before_off.is_empty() && listed.any(is_mounted) {
-            return true;
+        let has_mount = listed.any(is_mounted);
+        match busy_when {
+            BusyWhen::Guests => {
+                (has_mount && lasting_mount(facts, server, name).is_some())
+                    || may_use(facts, host, name)
+            }
+            BusyWhen::Backups => has_mount && settings.before_off.is_empty(),
         }
-        *busy_when == BusyWhen::Guests && may_use(facts, host, name)
     })
 }
 
@@ -168,7 +283,7 @@ pub fn reasons(
     hosts: &BTreeMap<HostName, DesiredState>,
 ) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = served(facts, server)
-        .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(&storage.host)))
+        .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(storage.host)))
         .collect();
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
@@ -190,10 +305,10 @@ pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
 fn reason_to_serve(
     facts: &Facts<'_>,
     server: &HostName,
-    storage: &ObservedStorage,
+    storage: ServedStorage<'_>,
     user: Option<&DesiredState>,
 ) -> Option<Reason> {
-    let host = &storage.host;
+    let host = storage.host;
     let reasons: &[Reason] = match user {
         Some(user) if user.left_alone.is_none() => &user.reasons,
         Some(_) | None => &[],
@@ -203,17 +318,30 @@ fn reason_to_serve(
 
     let is_machine = facts.seen.is_machine(server);
     let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
-    if is_machine && (is_mounted(storage) || may_be_booting(facts, host)) {
-        let text = coded!(REASONS, "storage", user = host, storage = storage.name);
+    if is_machine && let Some(text) = need_of_host(facts, server, storage) {
         return Some(Reason::new(source, text, since));
     }
 
     let guest = facts
         .guests_on(host)
         .filter(|guest| {
-            guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
+            guest.facts(facts.seen).is_some_and(|config| config.needed.contains(storage.name))
         })
-        .find(|guest| guest_needs_server(facts, *guest, server, reasons, wanted_since))?;
+        .find(|guest| guest_needs_server(facts, *guest, server, reasons, wanted_since));
+    let Some(guest) = guest else {
+        let relies_on_hooks = is_machine && (storage.is_mounted() || !storage.is_enabled);
+        let guest = facts.guests_on(host).find(|guest| {
+            relies_on_hooks && may_need(facts, *guest, storage.name, wanted_since.is_some())
+        })?;
+        let text = coded!(
+            REASONS,
+            "storage/maybe",
+            guest = guest.vmid,
+            user = host,
+            storage = storage.name
+        );
+        return Some(Reason::new(source, text, since));
+    };
 
     // A request for the guest is new demand, however long its host has been on.
     let since = reasons
@@ -224,6 +352,59 @@ fn reason_to_serve(
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
     Some(Reason::new(source, text, since))
+}
+
+/// The code and sentence of the reason that the host of `storage` gives a `machine`, whatever its
+/// guests use: it has the storage mounted, or it boots.
+fn need_of_host(
+    facts: &Facts<'_>,
+    machine: &HostName,
+    storage: ServedStorage<'_>,
+) -> Option<(&'static str, String)> {
+    if !storage.is_enabled {
+        return None;
+    }
+
+    let user = storage.host;
+    let is_up = facts.seen.is_member(machine) && facts.ledger.host(machine).ready.is_some();
+    let mount = if storage.is_mounted() {
+        // No hook has disabled the storage of a machine that is down, so its mounts hang.
+        lasting_mount(facts, machine, storage.name).or((!is_up).then_some(LastingMount::Plain))
+    } else {
+        None
+    };
+
+    let storage = storage.name;
+    match mount {
+        Some(LastingMount::LeftEnabled) => Some(coded!(REASONS, "storage/hooks", user, storage)),
+        Some(LastingMount::Backup(job)) => {
+            Some(coded!(REASONS, "storage/backup", user, storage, job = job.id))
+        }
+        None if !may_be_booting(facts, user) => None,
+        Some(LastingMount::Plain) | None => Some(coded!(REASONS, "storage", user, storage)),
+    }
+}
+
+/// Whether `guest` may need a `storage` that hooks disable, without being known to: it runs and its
+/// configuration cannot be read, or its host is about to boot and then starts it or backs it up.
+///
+/// A running guest that was only not asked about yet does not count. Otherwise each start of the
+/// service would wake the server. The inhibitors wait for its configuration.
+fn may_need(facts: &Facts<'_>, guest: Guest<'_>, storage: &str, is_host_wanted: bool) -> bool {
+    if is_on(facts, &guest.host) {
+        // PVE does not answer for a guest that is being hibernated or moved.
+        return guest.phase.is_running()
+            && facts.seen.gap(&Question::Guest(guest.vmid)).is_some()
+            && !facts.ledger.has_request_for(guest.vmid);
+    }
+
+    let config = facts.seen.guest_facts(guest.vmid);
+    let will_be_used = || {
+        starts_at_boot(facts, guest)
+            || timed::should_run(facts, guest)
+            || jobs_of(facts, guest).next().is_some()
+    };
+    is_host_wanted && config.is_none_or(|config| config.needed.contains(storage)) && will_be_used()
 }
 
 /// Whether a guest with a disk on a storage of `server` is a reason for that server now.

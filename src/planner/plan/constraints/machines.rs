@@ -11,11 +11,14 @@ use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::backup_resume::jobs_of;
-use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
+use crate::reasons::storage::{served, served_by_guest, servers};
 use crate::reasons::{Blocked, DesiredState, GuestPhase, PlanResult, Urgency, blocked, outage};
 
 /// How often the configuration of a guest is read that may need a storage whose server sleeps.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
+/// A configuration that could not be read is asked for again sooner, because that may keep a server
+/// on.
+const FAILED_READ_REPEATED_AFTER: Duration = Duration::from_mins(5);
 /// How often the configurations of running guests are read if any guest serves a storage for disks.
 /// A long interval suffices: until that server is to stop, the result is only shown in the status.
 const USERS_READ_EVERY: Duration = Duration::from_hours(3);
@@ -48,16 +51,21 @@ pub fn why_left_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     may_go_off(ctx, host, &afterwards).err()?.blocked().cloned()
 }
 
-/// A host is woken after the machines that serve its storages, because PVE starts its guests as it
-/// boots. It does not wait for one that fails to wake, nor when the cluster needs its votes.
+/// A host is woken after the machines that serve its storages, and after the hooks that enable
+/// those, because PVE starts its guests as it boots. It does not wait for a wake or a hook that
+/// fails, nor when the cluster needs its votes.
 pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
     if desired.reasons.iter().any(|reason| reason.source.urgency() == Urgency::Vital) {
         return Ok(());
     }
 
     let is_awaited = |machine: &&HostName| {
-        ctx.being_woken.contains(*machine)
-            && ctx.ledger.host(machine).failure(AttemptKind::Wake).is_none()
+        let record = ctx.ledger.host(machine);
+        let is_waking =
+            ctx.being_woken.contains(*machine) && record.failure(AttemptKind::Wake).is_none();
+        let runs_hooks =
+            !record.hooks.due.is_empty() && record.hooks.failure.is_none() && !record.is_frozen();
+        is_waking || (runs_hooks && served(ctx, machine).any(|storage| !storage.is_enabled))
     };
     let Some(machine) = servers(ctx, host).find(is_awaited) else { return Ok(()) };
 
@@ -68,16 +76,24 @@ pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredSt
     blocked!(MACHINES, "busy/storage", host, machine).until(until).temporary()
 }
 
-/// A storage that `guest` needs and whose machine is not on. PVE may still report it as active.
+/// A storage that `guest` needs, and whose machine is not on or whose hooks disable it. PVE may
+/// still report it as active, or not list it at all.
 pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a str> {
     let needed = &ctx.seen.guest_facts(guest)?.needed;
-    let asleep = ctx.seen.machines.keys().filter(|machine| {
+    let is_asleep = |machine: &HostName| {
         let state = ctx.state(machine);
-        state != HostState::Unknown && !state.serves()
-    });
-    asleep
-        .flat_map(|machine| served(ctx, machine))
-        .map(|storage| storage.name.as_str())
+        (state != HostState::Unknown && !state.serves())
+            || ctx.ledger.host(machine).prepares_sleep()
+    };
+
+    ctx.policy
+        .hosts()
+        .keys()
+        .flat_map(|server| served(ctx, server).map(move |storage| (server, storage)))
+        .filter(|(server, storage)| {
+            !storage.is_enabled || (ctx.seen.is_machine(server) && is_asleep(server))
+        })
+        .map(|(_, storage)| storage.name.as_str())
         .find(|name| needed.contains(*name))
 }
 
@@ -90,12 +106,11 @@ pub fn ask(ctx: &PlanContext<'_>) {
         }
     }
 
-    let served_by_machines = ctx
-        .seen
-        .machines
-        .keys()
-        .flat_map(|machine| served(ctx, machine))
-        .filter(|storage| !is_mounted(storage));
+    let served_by_machines = ctx.seen.machines.keys().flat_map(|machine| {
+        // Without a hook to disable it, a mount keeps its machine on whatever the guests use.
+        let has_hook = ctx.policy.host(machine).is_some_and(|it| !it.before_off.is_empty());
+        served(ctx, machine).filter(move |storage| has_hook || !storage.is_mounted())
+    });
     let served_by_absent_hosts = ctx
         .policy
         .hosts()
@@ -107,19 +122,26 @@ pub fn ask(ctx: &PlanContext<'_>) {
         .filter(|guest| !is_running(ctx, *guest))
         .flat_map(|server| served_by_guest(ctx, server))
         .filter(|storage| holds_disks(storage.kind.as_deref()));
-    let storages = served_by_machines.chain(served_by_absent_hosts).chain(served_by_stopped_guests);
+    let hosts = served_by_machines
+        .chain(served_by_absent_hosts)
+        .map(|storage| storage.host)
+        .chain(served_by_stopped_guests.map(|storage| &storage.host));
 
-    for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
-        for guest in ctx.guests_on(&storage.host) {
+    for host in hosts.filter(|host| ctx.seen.is_member(host)) {
+        for guest in ctx.guests_on(host) {
             // PVE reports nothing about a stopped VM during its backup.
             if matches!(guest.phase, GuestPhase::StoppedInBackup | GuestPhase::Unconfirmed) {
                 continue;
             }
+            let question = Question::Guest(guest.vmid);
             if guest.phase.may_be_up() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {
-                ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);
+                let has_failed = ctx.seen.gap(&question).is_some();
+                let every =
+                    if has_failed { FAILED_READ_REPEATED_AFTER } else { CONFIGURATION_READ_EVERY };
+                ctx.ask_every(question, every);
             } else if jobs_of(ctx, guest).next().is_some() {
                 // Its backup reads its disks, although it does not run.
-                ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
+                ctx.ask_every(question, USERS_READ_EVERY);
             }
         }
     }

@@ -26,7 +26,7 @@ use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::{may_drain_again, may_evict_again};
 use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
-use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
+use crate::plan::constraints::inhibit::answers::{ALL_CLEAR_VALID_FOR, has_pending_hook};
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
@@ -38,6 +38,7 @@ use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::schedule::{end_of_min_on, kept_off};
+use crate::reasons::storage::{ServedStorage, served};
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Guest, PlanResult, blocked, hook_scripts, outage, wake_card,
 };
@@ -506,10 +507,14 @@ fn pause_after_failure(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     })
 }
 
-/// A host that is woken for backups sleeps only if the backup jobs were just read. While they are
+/// A host that is woken for backups sleeps only if the backup jobs were just read. So does a
+/// machine whose hooks may disable a storage, because a new job may use that. While the jobs are
 /// being read nothing is reported, because that would call off a drain.
 fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    if ctx.policy.backups(host).next().is_none() {
+    let may_disable_storage = ctx.seen.is_machine(host)
+        && has_pending_hook(ctx, host)
+        && served(ctx, host).any(ServedStorage::is_mounted);
+    if ctx.policy.backups(host).next().is_none() && !may_disable_storage {
         return Ok(());
     }
 

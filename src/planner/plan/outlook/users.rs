@@ -5,7 +5,7 @@ use spot_model::HostName;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on};
 use crate::reasons::Guest;
-use crate::reasons::storage::{is_mounted, keeps_server_on, served};
+use crate::reasons::storage::{keeps_server_on, lasting_mount, served};
 
 /// What a host that is on does to its server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,9 +54,9 @@ fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -
     let kept_on = if keeps_server_on(ctx, host, server) { Need::KeepsOn } else { Need::Nothing };
     let mut user = User { host: host.clone(), certain: kept_on, possible: kept_on };
 
-    for storage in served(ctx, server).filter(|storage| storage.host == *host) {
+    for storage in served(ctx, server).filter(|storage| storage.host == host) {
         let has_disk = |guest: &Guest<'_>| {
-            guest.facts(ctx.seen).map(|config| config.needed.contains(&storage.name))
+            guest.facts(ctx.seen).map(|config| config.needed.contains(storage.name))
         };
         let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.record.should_run();
         let is_certain_user = |guest: Guest<'_>| {
@@ -69,14 +69,21 @@ fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -
                 && has_disk(&guest) != Some(false)
         };
 
-        if (is_machine && is_mounted(storage)) || ctx.guests_on(host).any(is_certain_user) {
+        let has_lasting_mount = is_machine
+            && storage.is_mounted()
+            && lasting_mount(ctx, server, storage.name).is_some();
+        if (has_lasting_mount && storage.is_enabled) || ctx.guests_on(host).any(is_certain_user) {
             return User { certain: Need::Wakes, possible: Need::Wakes, ..user };
         }
         let boots_with_it = is_machine && !ctx.is_always_on(host);
         if boots_with_it || ctx.guests().any(is_possible_user) {
             user.possible = Need::Wakes;
         }
-        if is_mounted(storage) {
+        if has_lasting_mount {
+            // It is enabled again with the next wake.
+            user.certain = user.certain.max(Need::KeepsOn);
+        }
+        if storage.is_mounted() {
             // A `before_off` hook may unmount it, or not.
             user.possible = user.possible.max(Need::KeepsOn);
         } else {

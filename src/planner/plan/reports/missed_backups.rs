@@ -24,7 +24,7 @@ use crate::plan::outlook::StaySource;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::own_hours::{OwnReason, own_reasons};
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::storage::{awaits_hook, is_mounted, served};
+use crate::reasons::storage::{awaits_hook, served};
 use crate::reasons::time_off::is_not_ready;
 use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
@@ -491,15 +491,15 @@ fn disks_asleep(
 ) -> Option<Blocked> {
     // A machine is on while any host has its file system mounted.
     let mut storages = served(ctx, host).filter(|storage| {
-        let keeps_machine_on = ctx.seen.is_machine(host) && is_mounted(storage);
-        !keeps_machine_on && !sleeps_through(ctx, voters, &storage.host, job)
+        let keeps_machine_on = ctx.seen.is_machine(host) && storage.is_mounted();
+        !keeps_machine_on && !sleeps_through(ctx, voters, storage.host, job)
     });
 
     let (served, stopped) = storages.find_map(|storage| {
         let is_on_it = |guest: &Guest<'_>| {
-            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
+            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(storage.name))
         };
-        let users: Vec<_> = ctx.guests_on(&storage.host).filter(is_on_it).collect();
+        let users: Vec<_> = ctx.guests_on(storage.host).filter(is_on_it).collect();
         if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
             return None;
         }
@@ -508,9 +508,9 @@ fn disks_asleep(
             let config = guest.facts(ctx.seen);
             job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
                 && !guest.record.should_run()
-                && config.is_some_and(|config| config.needed_for_backup.contains(&storage.name))
+                && config.is_some_and(|config| config.needed_for_backup.contains(storage.name))
         })?;
-        Some((&storage.name, stopped.vmid))
+        Some((storage.name, stopped.vmid))
     })?;
 
     let storage = job.storage.as_deref().unwrap_or("STORAGE");

@@ -1,0 +1,24 @@
+# One job uses nothing of the NAS, and the one that writes there is disabled. So the NAS sleeps.
+home: reference
+hosts: [{ name: host2, state: off }]
+machines: [{ name: filer, state: off, mac: "a8:a1:59:00:00:0c", boot_seconds: 100 }]
+storages: [{ name: films, kind: nfs, shared: true, served_by: filer, disabled: true }]
+backups:
+  - { id: nightly, schedule: "03:00", storage: nas, all: 1, lasts: 15m }
+  - { id: old, schedule: "02:00", storage: films, all: 1, enabled: 0 }
+settings:
+  hooks:
+    films-off: { takes: 10s, does: { disable_storage: { storage: films, disabled: true } } }
+    films-on: { takes: 10s, does: { disable_storage: { storage: films, disabled: false } } }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+    filer: { tier: high, mac: "a8:a1:59:00:00:0c", wake: { proven: true }, serves: [{ storage: films, busy_when: guests }], before_off: films-off, after_on: films-on }
+  policies: [{ name: evenings, hosts: [filer], run: [{ from: "18:00", for: 4h }] }]
+begins: Mon 17:00
+ends: Tue 04:00
+expect:
+  - { from: "Mon 22:15", off: [filer], backed_up: [100, 101] }
