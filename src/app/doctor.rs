@@ -49,6 +49,7 @@ pub use sleepers::hosts_kept_on;
 use spot_backend::RealClock;
 use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question, Tier};
+use spot_planner::plan::reports::undeclared_storages::guests_to_read;
 use spot_planner::reasons::{Blocked, state_storage};
 use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
@@ -519,6 +520,7 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
     further.extend(state_storage::questions(policy, &seen));
     further.extend(seen.members().into_iter().map(Question::BackupDefaults));
     further.extend(ceph::questions(policy, &seen));
+    further.extend(guests_to_read(policy, &seen).into_iter().map(Question::Guest));
     further.sort();
     further.dedup();
     if further.is_empty() {

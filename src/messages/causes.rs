@@ -59,6 +59,16 @@ pub const ROWS: &[Row] = &[
     ("remedy/undrain", "[spot undrain {host}]", ""),
     ("remedy/up", "spot up {host}", ""),
     ("remedy/up_first", "[spot up {host}] first", ""),
+    (
+        "remedy/wake_for_backups",
+        ", and write a policy that wakes it: `{ name: backups-{storage}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+        "",
+    ),
+    (
+        "remedy/storage_hooks",
+        ". A mounted share also needs hooks: a `before_off` that disables it, and an `after_on` that enables it",
+        "",
+    ),
     ("remedy/up_server", " and [spot up {host}] for the job's storage", ""),
     ("remedy/up_guest", "spot up --guest {vmid}", ""),
     ("remedy/why", "spot why {host} shows what is missing", ""),

@@ -619,6 +619,69 @@ policies:
 }
 
 #[test]
+fn doctor_advises_backups_only_for_a_share_that_no_guest_uses() {
+    let world = "
+hosts:
+  - { name: host1, votes: 3, always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
+storages:
+  - { name: archive, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
+  - { name: mixed, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
+guests: [{ vmid: 100, kind: vm, host: host1, disks: [{ storage: mixed }] }]
+backups:
+  - { id: daily, schedule: '02:00', storage: archive, vmid: '100' }
+  - { id: weekly, schedule: 'sun 04:00', storage: mixed, vmid: '100' }
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
+";
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+";
+
+    let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
+    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    for expected in [
+        "`serves: [{ storage: archive, busy_when: backups }]`",
+        "hosts: [host2], for_backups: { storage: archive } }`. A mounted share also needs hooks",
+        "`serves: [{ storage: mixed, busy_when: guests }]`",
+    ] {
+        assert!(out.contains(expected), "{expected}\n{out}");
+    }
+}
+
+#[test]
+fn doctor_and_check_name_the_quiet_hours_that_cost_a_backup() {
+    let world = "
+hosts:
+  - { name: host1, votes: 3, always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', state: off }
+storages: [{ name: dump, content: 'images,backup' }]
+guests: [{ vmid: 130, kind: vm, host: host2, state: stopped, disks: [{ storage: dump }] }]
+backups: [{ id: nightly, schedule: '03:00', storage: dump, all: 1 }]
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
+";
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00', to: '07:00' }] }
+policies:
+  - { name: backups, hosts: [host2], for_backups: { storage: dump } }
+";
+
+    let home = Home::at_speed(world, policy, 1);
+    for command in [&["doctor"][..], &["check", "--live"]] {
+        let (_, out, err) = home.spot(command);
+        let said = format!("{out} {err}").split_whitespace().collect::<Vec<_>>().join(" ");
+        for expected in ["its `quiet` hours prevent the wake", "shorten `quiet` of host2"] {
+            assert!(said.contains(expected), "{command:?}: {expected}\n{said}");
+        }
+    }
+}
+
+#[test]
 fn the_command_for_all_permissions_includes_those_for_hibernation() {
     let world = WORLD.replace(
         "host: host1, disks: [{ storage: nas }], ha: started",

@@ -4,8 +4,8 @@
 use spot_messages::list;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::ledger::Ledger;
-use spot_planner::plan::reports::checks::undeclared_storages;
 use spot_planner::plan::reports::hibernated_backups;
+use spot_planner::plan::reports::undeclared_storages::undeclared_storages;
 use spot_planner::plan::{
     VoteOutlook, missed, moved_from_node, plan_without_journal, sleeps_through,
     voters_without_journal,

@@ -6,7 +6,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "storage_undeclared",
         "{host} serves storage {storage}, but its policy does not say so. spot may power it off while other hosts use that storage",
-        "add `serves: [{ storage: {storage}, busy_when: {users} }]` to {host} in its policy",
+        "add `serves: [{ storage: {storage}, busy_when: {users} }]` to {host} in its policy{wake}{hooks}",
     ),
     (
         "serves_guests",

@@ -15,5 +15,6 @@ pub(super) mod returning_guests;
 pub mod rule_effects;
 pub(super) mod stuck_voters;
 pub mod token;
+pub mod undeclared_storages;
 pub mod upkeep;
 pub(super) mod watchdog;

@@ -6,19 +6,22 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, list};
 use spot_model::quorum::disorder::{OpenQuestion, recognise};
-use spot_model::{Answer, Door, DoorTarget, Evidence, HostName, Observation, Question, Tier};
-use spot_policy::{EvidencePolicy, Policy, Serves};
+use spot_model::{Answer, Door, DoorTarget, Evidence, HostName, Observation, Question};
+use spot_policy::{EvidencePolicy, Policy};
 
+use super::undeclared_storages::{guests_to_read, undeclared_storages};
 use crate::plan::context::PlanContext;
 use crate::reasons::activity::use_settings;
 use crate::reasons::dependencies::are_declared;
 use crate::reasons::identity::{guest_named, name_of};
 use crate::reasons::pve_settings::{restrict_storage, startup_changes};
-use crate::reasons::storage::{awaits_hook, configured_at, is_mounted, served_by_guest};
+use crate::reasons::storage::{awaits_hook, is_mounted, served_by_guest};
 use crate::reasons::{Blocked, Facts, Guest, blocked};
 
 /// How often a member's report is read while its votes are in disorder.
 const DISORDER_READ_INTERVAL: Duration = Duration::from_mins(9);
+/// How often the configurations of guests are read to see whether a share holds only backups.
+const SHARE_USERS_READ_INTERVAL: Duration = Duration::from_hours(3);
 
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut found = policies_without_job(ctx.policy, ctx.seen);
@@ -26,6 +29,10 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     // No further addresses are passed. They come from the hosts' reports, which are kept only for
     // minutes, so a finding that relied on them would come and go.
     found.extend(undeclared_storages(ctx.policy, ctx.seen, &BTreeMap::new()));
+    for guest in guests_to_read(ctx.policy, ctx.seen) {
+        ctx.ask_every(Question::Guest(guest), SHARE_USERS_READ_INTERVAL);
+    }
+
     let doors = ctx.seen.doors.iter().map(|(holder, door)| (Door::name(holder), &door.behind));
     found.extend(doors.filter_map(|(door, target)| door_without_target(ctx, door, target)));
     found.extend(ctx.guests().filter_map(|guest| uncounted_traffic(ctx.seen, guest)));
@@ -142,45 +149,6 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
             found.push(
                 blocked!("needs_mismatch/mounted", guest, storage, hosts, command).part(storage),
             );
-        }
-    }
-    found
-}
-
-/// Storages that other hosts lose when their server, a host or a machine, sleeps, because its
-/// policy does not name them. `addresses` are those of each host beside the one by which the
-/// cluster knows it.
-pub fn undeclared_storages(
-    policy: &Policy,
-    seen: &Observation,
-    addresses: &BTreeMap<HostName, Vec<String>>,
-) -> Vec<Blocked> {
-    let mut found = Vec::new();
-    for (host, settings) in policy.hosts() {
-        let may_go_off_under_others = match seen.machines.get(host) {
-            Some(machine) => machine.stoppable,
-            // No other host uses the storages of a standalone host.
-            None => seen.standalone.is_none(),
-        };
-        if settings.tier == Tier::Low || !may_go_off_under_others {
-            continue;
-        }
-
-        let further = addresses.get(host).map(Vec::as_slice).unwrap_or_default();
-        for (storage, config) in configured_at(seen, host, further) {
-            let has_other_users = !config.disabled
-                && config.hosts.as_ref().is_none_or(|users| users.iter().any(|user| user != host));
-            let is_for_backups = config.kind == "pbs";
-            let is_served = settings
-                .serves
-                .iter()
-                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage));
-            let is_declared =
-                is_served || (is_for_backups && policy.is_on_for_backups(host, storage));
-            if has_other_users && !is_declared {
-                let users = if is_for_backups { "backups" } else { "guests" };
-                found.push(blocked!("storage_undeclared", host, storage, users).part(storage));
-            }
         }
     }
     found
