@@ -19,6 +19,7 @@ mod inbox;
 mod judge;
 mod life;
 mod members;
+mod noisy;
 mod owner;
 mod periods;
 #[path = "../../remedies/reading.rs"]
@@ -29,6 +30,7 @@ mod setup;
 mod shrink;
 mod verdict;
 
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::{fs, thread};
@@ -62,6 +64,9 @@ fn main() {
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
         Trial::test("households get what they want", move || households_are_served(threads)),
+        Trial::test("noisy guests are reported, and late films are not", move || {
+            noisy::only_missed_sleeps_are_reported(chosen_seeds(), threads)
+        }),
         Trial::test("a lost backup fails a fixed seed", verdict::a_lost_backup_fails_a_fixed_seed),
         Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),
         Trial::test("forecasts fail by a false statement", forecast::a_false_statement_fails),
@@ -81,6 +86,10 @@ fn folder() -> PathBuf {
 
 fn first_seed() -> u64 {
     sample::size("SPOT_HOUSEHOLD_FROM", 1, 1)
+}
+
+fn chosen_seeds() -> Range<u64> {
+    first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, FIXED_SEEDS)
 }
 
 fn days(sample: u64, full: u64) -> u32 {
@@ -124,7 +133,7 @@ fn costs_do_not_grow() -> Result<(), Failed> {
 }
 
 fn households_are_served(threads: usize) -> Result<(), Failed> {
-    let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, FIXED_SEEDS);
+    let seeds = chosen_seeds();
     let days = days(3, 14);
     let outcomes = seeds::play_each(seeds.clone(), threads, |seed| play(seed, days), panicked);
     println!("\n{}", figures(&outcomes, days));

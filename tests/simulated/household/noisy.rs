@@ -1,0 +1,230 @@
+//! Homes whose guests are not perfectly idle. A host that misses three sleeps in a row must be
+//! reported, and a home with quiet guests and late films must get no such warning.
+//!
+//! The homes are drawn like the others, but nobody follows a remedy, and nothing breaks. The judge
+//! knows only the windows, when each host was really up, and the notifications.
+
+use std::ops::Range;
+use std::rc::Rc;
+use std::time::Duration;
+
+use fastrand::Rng;
+use libtest_mimic::Failed;
+use serde_json::{Value, json};
+use spot_model::Vmid;
+
+use crate::diary::{Diary, Subject, Warning};
+use crate::home::{Home, Host, Shape, chance, guest, list, pick};
+use crate::house::story_with;
+use crate::periods::{Period, hours, minutes};
+use crate::run::{Household, LeftAlone};
+use crate::{folder, seeds};
+
+const WARNING: &str = "stays_on_daily";
+const MISSED_IN_A_ROW: usize = 3;
+/// The manual's limit for the wait for a guest in use.
+const WAIT_LIMIT: Duration = hours(6);
+/// A guest is stopped some minutes before its host goes off.
+const TOLERANCE: Duration = minutes(10);
+const WARNED_WITHIN: Duration = hours(1);
+/// The owner has tested the wakes by this time on Monday, and does nothing afterwards.
+const MOVED_IN: Duration = hours(12);
+/// The nights after these days are judged. The last one ends on Friday morning.
+const DAYS: Range<u32> = 1..4;
+const LASTS: Duration = hours(4 * 24 + 9);
+const FIRST_VMID: u32 = 300;
+
+/// A guest by its name, and what it draws while nobody uses it, as keys of a story's guest. The
+/// figures follow public reports, which lean high; their timing is a guess.
+type Profile = (&'static str, &'static str);
+
+/// These exceed a threshold nearly all the time.
+const NEVER_IDLE: &[Profile] = &[
+    ("valheim", "habits: [{ from: '00:00', for: 24h, cpu: 18% }]"),
+    ("k3s", "habits: [{ from: '00:00', for: 24h, cpu: 15%, network: 120 kB/s }]"),
+    ("frigate", "habits: [{ from: '00:00', for: 24h, cpu: 25%, network: 2 MB/s }]"),
+    ("docker", "habits: [{ from: '00:00', for: 24h, cpu: 12% }]"),
+    ("qbittorrent", "habits: [{ from: '19:00', for: 23h30m, cpu: 3%, network: 200 kB/s }]"),
+    ("nextcloud", "spikes: { every: 5m, for: 30s, cpu: 20% }"),
+    ("radarr", "spikes: { every: 1m, for: 10s, cpu: 40% }"),
+];
+
+/// These exceed one for a part of the night, or only by what they send.
+const BUSY_AT_TIMES: &[Profile] = &[
+    ("prometheus", "habits: [{ from: '00:00', for: 24h, cpu: 8%, network: 40 kB/s }]"),
+    ("plex", "habits: [{ from: '02:00', for: 2h, cpu: 45% }]"),
+    ("immich", "habits: [{ from: '00:00', for: 20m, cpu: 50% }]"),
+];
+
+const QUIET: &[Profile] = &[
+    ("haos", "habits: [{ from: '00:00', for: 24h, cpu: 5% }]"),
+    ("windows", "{ habits: [{ from: '00:00', for: 24h, cpu: 3% }], spikes: { every: 1h } }"),
+    ("files", "habits: [{ from: '00:00', for: 24h, cpu: 4%, network: 5 kB/s }]"),
+    ("minecraft", "habits: [{ from: '00:00', for: 24h, cpu: 4% }]"),
+    ("unifi", "habits: [{ from: '00:00', for: 24h, cpu: 3% }]"),
+];
+
+struct NoisyHome {
+    home: Rc<Home>,
+    /// The host with the added guests.
+    host: Host,
+    /// Those that are not quiet.
+    noisy: Vec<(&'static str, Vmid)>,
+}
+
+#[derive(Default)]
+struct Verdict {
+    missed_three_sleeps: bool,
+    failures: Vec<String>,
+}
+
+pub fn only_missed_sleeps_are_reported(seeds: Range<u64>, threads: usize) -> Result<(), Failed> {
+    let panicked = || Verdict { failures: vec!["a panic".into()], ..Verdict::default() };
+    let verdicts = seeds::play_each(seeds.clone(), threads, play, panicked);
+
+    let missed = verdicts.iter().filter(|verdict| verdict.missed_three_sleeps).count();
+    let right = verdicts.iter().filter(|verdict| verdict.failures.is_empty()).count();
+    println!("\n{right} of {} homes are right; {missed} missed three sleeps", verdicts.len());
+
+    let mut failures: Vec<_> = verdicts.into_iter().flat_map(|verdict| verdict.failures).collect();
+    if seeds.contains(&1) && missed == 0 {
+        failures.push("no host missed three sleeps, so the warning was not tested".into());
+    }
+    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n").into()) }
+}
+
+fn play(seed: u64) -> Verdict {
+    let drawn = NoisyHome::draw(seed);
+    let household = Household { home: drawn.home.clone(), episodes: Vec::new(), days: DAYS.end };
+    let LeftAlone { diary, mut log, .. } =
+        household.play_and_leave_alone(MOVED_IN, LASTS - MOVED_IN);
+
+    let third_miss = third_missed_sleep(&diary, drawn.host);
+    let failures: Vec<_> = drawn
+        .wrong_warnings(&diary, third_miss)
+        .into_iter()
+        .chain(diary.promises_broken.iter().map(|(_, what)| what.clone()))
+        .map(|what| format!("seed {seed} ({:?}, {:?}): {what}", drawn.home.shape, drawn.noisy))
+        .collect();
+
+    if !failures.is_empty() {
+        log.sort_by_key(|(at, _)| *at);
+        write_log(seed, &drawn.home, &log);
+    }
+    Verdict { missed_three_sleeps: third_miss.is_some(), failures }
+}
+
+impl NoisyHome {
+    /// An odd seed has a guest that is never idle, and an even one only quiet guests and films.
+    fn draw(seed: u64) -> NoisyHome {
+        let random = &mut Rng::with_seed(seed);
+        let (mut home, host) = std::iter::repeat_with(|| Home::draw(&mut random.fork()))
+            .find_map(|home| host_that_sleeps_by_its_window(&home).map(|host| (home, host)))
+            .expect("homes are drawn until one fits");
+
+        let mut noisy = Vec::new();
+        if seed % 2 == 1 {
+            noisy.push(pick(random, NEVER_IDLE));
+            noisy.extend(chance(random, 30).then(|| pick(random, BUSY_AT_TIMES)));
+        }
+        let quiet = random.choose_multiple(QUIET.iter().copied(), 2);
+
+        let mut guests: Vec<_> = noisy
+            .iter()
+            .chain(&quiet)
+            .map(|(name, keys)| (*name, serde_yaml::from_str(keys).expect("this is YAML")))
+            .collect();
+        guests.push(("cinema", late_films(home.windows[host].to_hour, random)));
+        for ((name, keys), vmid) in guests.into_iter().zip(FIRST_VMID..) {
+            add_guest(&mut home, guest(Vmid(vmid), "ct", name, host), &keys);
+        }
+
+        let noisy = noisy.into_iter().map(|(name, _)| name).zip((FIRST_VMID..).map(Vmid)).collect();
+        NoisyHome { home: Rc::new(home), host, noisy }
+    }
+
+    fn wrong_warnings(&self, diary: &Diary, third_miss: Option<Duration>) -> Vec<String> {
+        let host = self.host;
+        let warnings: Vec<_> = diary.warnings.iter().filter(|sent| sent.code == WARNING).collect();
+        if self.noisy.is_empty() {
+            let unfounded = |sent: &&Warning| format!("a quiet home was warned: {}", sent.sentence);
+            return warnings.iter().map(unfounded).collect();
+        }
+
+        let Some(third_miss) = third_miss else { return Vec::new() };
+        let of_host: Vec<_> = warnings.into_iter().filter(|sent| sent.host == Some(host)).collect();
+        let fault = match of_host[..] {
+            [] => "was not reported".to_owned(),
+            [only] if only.at > third_miss + WARNED_WITHIN => "was reported late".to_owned(),
+            [only] if only.over.is_some() => "its warning was called over".to_owned(),
+            [only]
+                if !self
+                    .noisy
+                    .iter()
+                    .any(|(_, vmid)| diary.is_about(only, Subject::Guest(*vmid))) =>
+            {
+                format!("its warning names no noisy guest: {}", only.sentence)
+            }
+            [_] => return Vec::new(),
+            _ => "was reported more than once".to_owned(),
+        };
+        vec![format!("{host} missed three sleeps, and {fault}")]
+    }
+}
+
+/// A host with a window that neither the quorum nor another host keeps on.
+fn host_that_sleeps_by_its_window(home: &Home) -> Option<Host> {
+    let storage_host = home.desktop.and_then(|desktop| desktop.storage_host);
+    home.sleepers.iter().copied().find(|host| {
+        let is_voter = home.shape == Shape::Stock && *host == "host2";
+        home.windows.contains_key(host) && !is_voter && storage_host != Some(host)
+    })
+}
+
+/// Every evening a film begins shortly before the window closes, and ends up to three hours later.
+fn late_films(closing_hour: u64, random: &mut Rng) -> Value {
+    let from = format!("{:02}:30", (closing_hour - 1) % 24);
+    let length = format!("{}m", random.u32(100..200));
+    json!({ "habits": [{ "from": from, "for": length, "cpu": "3%", "network": "1500 kB/s" }] })
+}
+
+/// Adds a guest with these further keys, under the README's rule.
+fn add_guest(home: &mut Home, mut guest: Value, keys: &Value) {
+    crate::remedies::merge(&mut guest, keys);
+    guest["onboot"] = json!(true);
+
+    let rule =
+        json!({ "match": { "vmid": [guest["vmid"]] }, "otherwise": "shutdown", "in_use": "wait" });
+    list(&mut home.story["policy"]["guests"]).insert(0, rule);
+    list(&mut home.story["guests"]).push(guest);
+}
+
+/// When `host` had missed its third sleep in a row. It misses one by staying up after a window until
+/// the limit of a wait, or until its next window.
+fn third_missed_sleep(diary: &Diary, host: Host) -> Option<Duration> {
+    let windows = diary.open_windows(host, DAYS.start..DAYS.end + 1);
+    let waits: Vec<Period> = windows
+        .windows(2)
+        .map(|pair| pair[0].end..pair[1].start.min(pair[0].end + WAIT_LIMIT))
+        .collect();
+
+    let is_missed = |wait: &Period| {
+        diary
+            .times_up(Subject::Host(host))
+            .any(|up| up.start <= wait.start && wait.end - TOLERANCE <= up.end)
+    };
+    let in_a_row = waits.windows(MISSED_IN_A_ROW).find(|waits| waits.iter().all(is_missed))?;
+    in_a_row.last().map(|wait| wait.end)
+}
+
+fn write_log(seed: u64, home: &Home, log: &[(Duration, String)]) {
+    let times = story_with(&home.story, &[]).times;
+    let lines: String =
+        log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at))).collect();
+
+    let path = folder().join(format!("noisy-{seed}.log"));
+    std::fs::create_dir_all(folder())
+        .and_then(|()| std::fs::write(&path, format!("{}\n{lines}", home.story)))
+        .expect("the target folder can be written");
+    eprintln!("  See {}.", path.display());
+}
