@@ -3,10 +3,15 @@
 
 mod changes;
 mod cluster;
+pub mod cluster_view;
 mod config_file;
 mod diagnosis;
+pub mod draft;
 pub mod hooks;
+mod matches;
 pub mod signals;
+mod text_warnings;
+mod topic;
 pub mod warnings;
 mod ways;
 pub mod zones;
@@ -16,7 +21,8 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 pub use changes::print_list as print_changes;
 use cluster::ClusterComparison;
-pub use cluster::why_no_answer;
+use cluster_view::ClusterView;
+pub use cluster_view::why_no_answer;
 pub use config_file::is_config_file;
 pub use diagnosis::Diagnosis;
 use jiff::tz::TimeZone;
@@ -106,8 +112,9 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         Some(policy) if args.live => {
             let config = connect::read_config(&config.path)
                 .context("--live asks the cluster of spot.yaml")?;
-            let comparison = cluster::compare(&config, policy).await?;
-            faults.extend(comparison.faults(policy, &reading.marks));
+            let comparison =
+                ClusterComparison::of(policy, &ClusterView::read_fully(&config, policy).await?);
+            faults.extend(comparison.faults(&reading.marks));
             Some(comparison)
         }
         // An invalid policy cannot be compared with the cluster.
@@ -147,12 +154,48 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
-/// The policy of `files`, with the errors and warnings that `spot check` reports about them.
+/// The policy of `files`. If any of them cannot be used, it comes with the errors and warnings that
+/// `spot check` reports; the warnings of a valid draft are left to [`DraftWarnings`].
 pub fn examine(config: &ConfigPath, files: &PolicyRevision) -> ParsedPolicy {
     let live = false;
     let mut reading = read_with_warnings(config, files, live);
+    if is_wholly_valid(&reading) {
+        reading.faults.clear();
+    }
     sort_by_position(&mut reading.faults);
     reading
+}
+
+fn is_wholly_valid(reading: &ParsedPolicy) -> bool {
+    !reading.refused() && reading.left_out.is_empty()
+}
+
+/// A policy before and after an edit, with the warnings of its text that [`examine`] leaves out.
+pub struct DraftWarnings {
+    pub before: ParsedPolicy,
+    pub after: ParsedPolicy,
+    pub new: Vec<Diagnostic>,
+    /// The number of warnings that it had before too.
+    pub old: usize,
+}
+
+impl DraftWarnings {
+    pub fn of(
+        config: &ConfigPath,
+        saved: &PolicyRevision,
+        edited: &PolicyRevision,
+    ) -> DraftWarnings {
+        let live = false;
+        let before = read_with_warnings(config, saved, live);
+        let mut after = read_with_warnings(config, edited, live);
+        if !is_wholly_valid(&after) {
+            after.faults.clear();
+        }
+
+        let new = text_warnings::new_warnings(&before, &after);
+        let old = after.faults.len() - new.len();
+        DraftWarnings { before, after, new, old }
+    }
 }
 
 fn read_with_warnings(config: &ConfigPath, files: &PolicyRevision, live: bool) -> ParsedPolicy {
@@ -165,7 +208,7 @@ fn read_with_warnings(config: &ConfigPath, files: &PolicyRevision, live: bool) -
 }
 
 /// The faults come from several checks, and are shown in the order of the files.
-fn sort_by_position(faults: &mut [Diagnostic]) {
+pub fn sort_by_position(faults: &mut [Diagnostic]) {
     faults.sort_by(|left, right| {
         (&left.file, left.line, left.column).cmp(&(&right.file, right.line, right.column))
     });

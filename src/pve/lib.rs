@@ -587,6 +587,11 @@ impl PveBackend {
         seen
     }
 
+    /// The answers that have arrived, for a caller that has given up waiting for an observation.
+    pub fn answers_so_far(&self) -> Answers {
+        self.context.cache.borrow().answers.clone()
+    }
+
     /// What the cache holds, with every `startall` and `stopall` of root as PVE's own.
     fn cached_observation(&self, began: Moment) -> Observation {
         let cache = self.context.cache.borrow();

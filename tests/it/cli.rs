@@ -9,6 +9,7 @@ mod bookings;
 mod bundle;
 mod demo;
 mod edit;
+mod edit_mistakes;
 mod guests_in_use;
 mod one_subject;
 mod outlook;

@@ -8,12 +8,9 @@
 //! **Does not know:** the journal: a guest that `spot` stopped is shown as stopped.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_advise::{MOVE_TAG, STOP_TAG};
-use spot_backend::RealClock;
 use spot_messages::advice;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{
@@ -21,26 +18,21 @@ use spot_model::{
 };
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
-use spot_planner::plan::{ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal};
+use spot_planner::plan::{
+    ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal, voters_without_journal,
+    voters_without_report,
+};
 use spot_planner::reasons::storage::served_by_guest;
 use spot_planner::reasons::{Guest, GuestPhase};
 use spot_policy::Policy;
-use spot_policy::text::{Diagnostic, SourceMarks};
+use spot_policy::text::{Diagnostic, Severity, SourceMarks};
 use spot_policy::votes::{Votes, never_off};
 
+use super::cluster_view::ClusterView;
+use super::matches::{rule_index, unmatched_rule};
+use super::topic::Topic;
 use super::warnings::{self, MacComparison, PolicyWarning, WarningSubject};
-use crate::config::Config;
-use crate::connect;
-use crate::terminal::output::{self, Console, Style, escaped, table};
-
-/// Long enough for a host's system report, which may take 45 s and is the only source for the
-/// QDevice.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
-/// A request to a host that is off takes seconds to fail, and several such hosts may be tried
-/// before one answers.
-const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
-/// The number of guests whose configuration is read, with one or two requests each.
-const GUESTS_AT_MOST: usize = 1_000;
+use crate::terminal::output::{Console, Style, escaped, table};
 
 /// The result of the comparison with the cluster.
 #[derive(Debug, Default, Serialize, JsonSchema)]
@@ -55,20 +47,10 @@ pub(super) struct ClusterComparison {
     addresses: Vec<MacComparison>,
     gaps: Vec<String>,
     #[serde(skip)]
-    cluster_hosts: Vec<HostName>,
-    #[serde(skip)]
-    machines: Vec<HostName>,
-    #[serde(skip)]
-    votes: Option<Votes>,
-    #[serde(skip)]
     warnings: Vec<PolicyWarning>,
-    /// The warnings that are certain to keep guests from starting.
+    /// Hosts that do not exist, and findings that are certain to keep guests from starting.
     #[serde(skip)]
     errors: Vec<PolicyWarning>,
-    #[serde(skip)]
-    has_no_gaps: bool,
-    #[serde(skip)]
-    all_guests_named: bool,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -97,99 +79,83 @@ fn is_hibernated(guest: &ObservedGuest) -> bool {
     guest.lock.as_deref() == Some("suspended")
 }
 
-/// Why no member answers.
-pub fn why_no_answer(seen: &Observation) -> String {
-    if let Some(only) =
-        seen.standalone.as_ref().filter(|standalone| standalone.silent_for.is_some())
-    {
-        let host = &only.host;
-        return format!(
-            "{host} is off or does not answer, and there is no other host; spot up {host} --for 1h"
-        );
+/// A stopped guest is judged as it will be when it runs.
+pub(super) fn with_all_guests_running(seen: &Observation) -> Observation {
+    let mut running = seen.clone();
+    for (vmid, guest) in seen.guests.iter() {
+        if GuestPhase::of(*vmid, guest, &GuestRecord::default(), seen).is_stopped() {
+            running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
+        }
     }
-    let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
-    format!("no member of the cluster could be asked: {}", gaps.join("; "))
-}
-
-pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
-    let mut backend = connect::backend(config, Some(policy), RealClock::trusted())?.only_reading();
-    let has_votes = !config.standalone;
-    let mut questions = if has_votes { vec![Question::ConfiguredVotes] } else { Vec::new() };
-    let seen = backend.observe_once(&questions, MEMBERSHIP_TIMEOUT).await;
-    if seen.members().is_empty() {
-        anyhow::bail!(why_no_answer(&seen));
-    }
-
-    // The reports show the QDevice, and the bridges of each host.
-    let reporting = seen.members().into_iter().filter(|host| has_votes && seen.hosts[host].has_url);
-    questions.extend(reporting.map(Question::Evidence));
-    questions.extend(warnings::questions(policy, &seen));
-    questions.extend(seen.members().into_iter().map(Question::Readiness));
-    questions.extend(
-        seen.guests
-            .iter()
-            .filter(|(_, guest)| !guest.template)
-            .take(GUESTS_AT_MOST)
-            .map(|(vmid, _)| Question::Guest(*vmid)),
-    );
-    if seen.guests.values().any(|guest| guest.ha.is_some()) {
-        questions.push(Question::HaStatus);
-    }
-
-    output::remark("Asking the cluster about its hosts and guests; that can take a while.");
-    questions.retain(|question| !seen.answers.contains_key(question));
-    let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
-    config.machines.describe(&mut seen);
-    connect::complete_backup_jobs(config, Some(policy), &mut seen);
-    Ok(ClusterComparison::of(policy, &seen))
+    running
 }
 
 impl ClusterComparison {
-    fn of(policy: &Policy, seen: &Observation) -> ClusterComparison {
-        let mut comparison = ClusterComparison {
-            rules: policy
-                .guest_rules()
-                .iter()
-                .enumerate()
-                .map(|(at, _)| RuleMatch { path: format!("guests[{at}]"), guests: Vec::new() })
-                .collect(),
-            gaps: seen.gaps.iter().map(ToString::to_string).collect(),
-            cluster_hosts: seen
-                .hosts
-                .iter()
-                .filter(|(_, observed)| observed.listed)
-                .map(|(host, _)| host.clone())
-                .collect(),
-            machines: seen.machines.keys().cloned().collect(),
-            votes: configured_votes(seen),
-            addresses: warnings::addresses(policy, seen),
-            warnings: warnings::warnings(policy, seen),
-            all_guests_named: seen.has_part(ObservationPart::Resources)
-                && seen.guests.values().all(|guest| guest.name.is_some()),
-            ..ClusterComparison::default()
+    pub(super) fn of(policy: &Policy, view: &ClusterView) -> ClusterComparison {
+        let seen = &view.seen;
+        let voters = match (reported_device_votes(seen), view.qdevice_votes) {
+            (None, Some(votes)) => voters_without_report(policy, seen, votes),
+            (Some(_), _) | (None, None) => voters_without_journal(policy, seen, None),
         };
 
-        // A stopped guest is judged as it will be when it runs.
-        let mut running = seen.clone();
-        for (vmid, guest) in seen.guests.iter() {
-            if GuestPhase::of(*vmid, guest, &GuestRecord::default(), seen).is_stopped() {
-                running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
-            }
-        }
-        plan_without_journal(policy, &running, |ctx| {
-            ctx.guests().for_each(|guest| comparison.add_guest(ctx, guest))
+        let rule_indexes = 0..policy.guest_rules().len();
+        let mut comparison = ClusterComparison {
+            rules: rule_indexes
+                .clone()
+                .map(|at| RuleMatch { path: format!("guests[{at}]"), guests: Vec::new() })
+                .collect(),
+            gaps: seen.gaps.iter().map(ToString::to_string).collect(),
+            addresses: warnings::addresses(policy, seen),
+            ..ClusterComparison::default()
+        };
+        comparison.add_hosts(policy, seen);
+        comparison.warnings.extend(warnings::warnings(policy, seen, &voters));
+
+        plan_without_journal(policy, &with_all_guests_running(seen), |ctx| {
+            ctx.guests().for_each(|guest| comparison.add_guest(ctx, view, guest));
+            comparison.warnings.extend(rule_indexes.filter_map(|at| unmatched_rule(ctx, at)));
         });
 
-        comparison.has_no_gaps = comparison.gaps.is_empty();
-        // Added last, because these gaps hide no guest and so must not count in `has_no_gaps`.
+        comparison.warnings.extend(hosts_never_off(policy, view));
         comparison.gaps.extend(warnings::gaps(policy, seen));
         comparison
     }
 
-    fn add_guest(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
+    /// Records the hosts that only the policy has, or only the cluster.
+    fn add_hosts(&mut self, policy: &Policy, seen: &Observation) {
+        let listed = seen.hosts.iter().filter(|(_, observed)| observed.listed);
+        let cluster_hosts: Vec<&HostName> = listed.map(|(host, _)| host).collect();
+        let names: Vec<&str> = cluster_hosts.iter().map(|host| host.as_str()).collect();
+
+        for (host, settings) in policy.hosts() {
+            let is_known = cluster_hosts.contains(&host) || seen.machines.contains_key(host);
+            if !names.is_empty() && !is_known {
+                self.errors.push(PolicyWarning {
+                    topic: Topic::UnknownNode(host.clone()),
+                    about: WarningSubject::Host(host.clone()),
+                    sentence: format!("the cluster has no node named `{}`", settings.node),
+                    remedy: format!(
+                        "its hosts are {}; set `node` to its node name in PVE",
+                        names.join(", ")
+                    ),
+                });
+            }
+        }
+
+        for host in cluster_hosts.into_iter().filter(|host| policy.host(host).is_none()) {
+            self.warnings.push(PolicyWarning {
+                topic: Topic::UndescribedHost(host.clone()),
+                about: WarningSubject::Hosts,
+                sentence: format!("the cluster has a host {host} that no policy describes"),
+                remedy: "describe it under `hosts`; until then it is left as it is".to_owned(),
+            });
+        }
+    }
+
+    fn add_guest(&mut self, ctx: &PlanContext<'_>, view: &ClusterView, guest: Guest<'_>) {
         let vmid = guest.vmid;
         let found = MatchedGuest { vmid, name: guest.name.clone(), host: guest.host.clone() };
-        let rule_index = guest.rule.map(|rule| ctx.policy.rule_number(rule));
+        let rule_index = rule_index(ctx, guest);
         match rule_index.and_then(|rule_index| self.rules.get_mut(rule_index)) {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
@@ -198,7 +164,8 @@ impl ClusterComparison {
         if let Some(rule_index) = rule_index
             && ctx.seen.has_part(ObservationPart::Resources)
         {
-            self.add_needs(ctx, guest, rule_index);
+            self.add_needs(ctx, view, guest, rule_index);
+            self.add_served_storages(ctx, guest, rule_index);
         }
 
         if is_hibernated(&guest) {
@@ -218,113 +185,72 @@ impl ClusterComparison {
         }
     }
 
-    /// Records what is wrong with the `needs` and `serves` of the guest `user`.
-    fn add_needs(&mut self, ctx: &PlanContext<'_>, user: Guest<'_>, rule_index: usize) {
-        let about_rule = |(sentence, remedy): (String, String)| PolicyWarning {
-            about: WarningSubject::Guests(rule_index),
-            sentence,
-            remedy,
+    /// Records what is wrong with the `needs` of the guest `user`.
+    fn add_needs(
+        &mut self,
+        ctx: &PlanContext<'_>,
+        view: &ClusterView,
+        user: Guest<'_>,
+        rule_index: usize,
+    ) {
+        let Some(fault) = fault_of_needs(ctx, user) else { return };
+
+        // An error rests only on names that PVE shows now.
+        let circle = ctx.dependencies.circle_of(user.vmid);
+        let unknown = ctx.dependencies.unknown_needs().get(&user.vmid);
+        let (topic, is_certain) = match unknown.filter(|_| circle.is_empty()) {
+            Some(unknown) => {
+                let rule = ctx.policy.guest_rules()[rule_index].matches.clone();
+                let all_are_named = view.seen.guests.values().all(|guest| guest.name.is_some());
+                let topic = Topic::UnknownNeed(rule, unknown.needed.clone());
+                (topic, all_are_named && view.named_by_service.is_empty())
+            }
+            None => {
+                let is_certain = circle.is_disjoint(&view.named_by_service);
+                (Topic::NeedsCircle(circle), is_certain)
+            }
         };
-        if let Some(fault) = fault_of_needs(ctx, user) {
-            // The name that is missing may be that of a guest whose host is off.
-            let is_certain = self.all_guests_named || ctx.dependencies.is_in_circle(user.vmid);
-            let found = if is_certain { &mut self.errors } else { &mut self.warnings };
-            // A rule may match many guests, but each of its faults is reported only once.
-            let fault = about_rule((fault.sentence, fault.remedy.into()));
-            if !found.iter().any(|known| known.about == fault.about && known.remedy == fault.remedy)
-            {
-                found.push(fault);
-            }
-        }
 
-        for storage in user.served_storages() {
-            if !served_by_guest(ctx, user).any(|listed| listed.name == *storage) {
-                let advice =
-                    advice!(BLOCKED, "needs_mismatch/no_storage", guest = user.vmid, storage);
-                self.warnings.push(about_rule(advice));
+        // A rule may match many guests, but each of its faults is reported only once.
+        let about = WarningSubject::Guests(rule_index);
+        let remedy = String::from(fault.remedy);
+        let found = if is_certain { &mut self.errors } else { &mut self.warnings };
+        if !found.iter().any(|known| known.about == about && known.remedy == remedy) {
+            found.push(PolicyWarning { topic, about, sentence: fault.sentence, remedy });
+        }
+    }
+
+    /// Records the storages that `server` serves by its rule, and that PVE does not have.
+    fn add_served_storages(&mut self, ctx: &PlanContext<'_>, server: Guest<'_>, rule_index: usize) {
+        for storage in server.served_storages() {
+            if !served_by_guest(ctx, server).any(|listed| listed.name == *storage) {
+                let (sentence, remedy) =
+                    advice!(BLOCKED, "needs_mismatch/no_storage", guest = server.vmid, storage);
+                self.warnings.push(PolicyWarning {
+                    topic: Topic::UnknownStorage(server.vmid, storage.clone()),
+                    about: WarningSubject::Guests(rule_index),
+                    sentence,
+                    remedy,
+                });
             }
         }
     }
 
-    /// The findings that are errors of the policies.
-    pub(super) fn faults(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
-        let mut faults = Vec::new();
-        let names: Vec<&str> = self.cluster_hosts.iter().map(HostName::as_str).collect();
-        let first_host_mark = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
-        for (host, mark) in &marks.hosts {
-            let is_known = self.cluster_hosts.contains(host) || self.machines.contains(host);
-            if !names.is_empty() && !is_known {
-                let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
-                let why = format!("the cluster has no node named `{node}`");
-                let help = format!(
-                    "its hosts are {}; set `node` to its node name in PVE",
-                    names.join(", ")
-                );
-                faults.push(mark.error(why, help));
-            }
-        }
-        for host in self.cluster_hosts.iter().filter(|host| policy.host(host).is_none()) {
-            let why = format!("the cluster has a host {host} that no policy describes");
-            let help = "describe it under `hosts`; until then it is left as it is".to_owned();
-            faults.extend(first_host_mark.map(|mark| mark.warning(why, help)));
-        }
-
-        let mark_of = |subject: &WarningSubject| match subject {
-            WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
-            WarningSubject::Host(host) => marks.hosts.get(host),
-            WarningSubject::Rule(name) => marks.rules.get(name),
-            WarningSubject::Guests(at) => marks.guests.get(*at),
-        };
-        for PolicyWarning { about, sentence, remedy } in &self.errors {
-            faults.extend(mark_of(about).map(|mark| mark.error(sentence, remedy)));
-        }
-        for PolicyWarning { about, sentence, remedy } in &self.warnings {
-            faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
-        }
-
-        faults.extend(self.unmatched_rules(policy, marks));
-        if let (Some(votes), Some(mark)) = (&self.votes, first_host_mark) {
-            let never = never_off(policy, votes, crate::now());
-            faults.extend(never.iter().map(|group| {
-                let at = group.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
-                let why = group.sentence();
-                let help = "spot keeps enough hosts on by itself; `spot quorum --advise` shows \
-                            whether more can sleep"
-                    .to_owned();
-                at.warning(why, help)
-            }));
-        }
-        faults
+    /// The errors and warnings at their places in the files.
+    pub(super) fn faults(&self, marks: &SourceMarks) -> Vec<Diagnostic> {
+        let errors = self.errors.iter().map(|finding| (Severity::Error, finding));
+        let warnings = self.warnings.iter().map(|finding| (Severity::Warning, finding));
+        errors
+            .chain(warnings)
+            .filter_map(|(severity, PolicyWarning { about, sentence, remedy, .. })| {
+                Some(about.mark(marks)?.fault(severity, sentence, remedy))
+            })
+            .collect()
     }
 
-    /// A warning for each rule that matches no guest.
-    fn unmatched_rules(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
-        let mut faults = Vec::new();
-        for (rule_index, mark) in marks.guests.iter().enumerate() {
-            if self.is_surely_unmatched(policy, rule_index) {
-                let why = "no guest of the cluster matches this rule".to_owned();
-                let help =
-                    "check its `match`, and whether earlier rules already match those guests"
-                        .to_owned();
-                faults.push(mark.warning(why, help));
-            }
-        }
-        faults
-    }
-
-    /// Whether the guest rule at `rule_index` is known to match no guest, although it is meant to.
-    fn is_surely_unmatched(&self, policy: &Policy, rule_index: usize) -> bool {
-        let has_no_guests = self.rules.get(rule_index).is_some_and(|rule| rule.guests.is_empty());
-        if !has_no_guests || !self.has_no_gaps {
-            return false;
-        }
-        let Some(rule) = policy.guest_rules().get(rule_index) else { return true };
-        // The advice writes rules for these tags in advance, for guests that get them later.
-        if matches!(rule.matches.tag.as_deref(), Some(STOP_TAG | MOVE_TAG)) {
-            return false;
-        }
-        // PVE forgets the names of guests whose host has been off for long; one of them may match.
-        self.all_guests_named || rule.matches.name.is_none()
+    /// The errors and warnings, without their severity.
+    pub(super) fn into_findings(self) -> Vec<PolicyWarning> {
+        self.errors.into_iter().chain(self.warnings).collect()
     }
 
     pub(super) fn draw(&self, console: &Console) -> String {
@@ -370,19 +296,36 @@ fn names(guests: &[MatchedGuest]) -> String {
     }
 }
 
-/// The configured votes, with the QDevice as shown by the report.
-fn configured_votes(seen: &Observation) -> Option<Votes> {
-    let hosts: BTreeMap<HostName, u32> =
-        match seen.answers.get(&Question::ConfiguredVotes).map(|stamped| &stamped.answer) {
-            Some(Ok(Answer::ConfiguredVotes(file))) => file.hosts.clone(),
-            Some(Ok(_) | Err(_)) | None => return None,
-        };
-    // Only the report shows whether there is a QDevice. Without it the votes count as unknown.
-    let from = seen.seen_from.clone()?;
-    match seen.answers.get(&Question::Evidence(from)).map(|stamped| &stamped.answer) {
-        Some(Ok(Answer::Evidence(evidence))) => {
-            Some(Votes { hosts, device: written_device_votes(&evidence.conf) })
-        }
-        Some(Ok(_) | Err(_)) | None => None,
+/// The hosts that should be off together, and cannot be because of their votes.
+fn hosts_never_off(policy: &Policy, view: &ClusterView) -> Vec<PolicyWarning> {
+    let Some(votes) = configured_votes(view) else { return Vec::new() };
+
+    never_off(policy, &votes, crate::now())
+        .into_iter()
+        .map(|group| PolicyWarning {
+            about: group.hosts.first().cloned().map_or(WarningSubject::Hosts, WarningSubject::Host),
+            sentence: group.sentence(),
+            remedy: "spot keeps enough hosts on by itself; `spot quorum --advise` shows whether \
+                     more can sleep"
+                .to_owned(),
+            topic: Topic::NeverOff(group.hosts),
+        })
+        .collect()
+}
+
+/// `None` unless a report or the service tells whether there is a QDevice.
+fn configured_votes(view: &ClusterView) -> Option<Votes> {
+    let hosts: BTreeMap<HostName, u32> = match view.seen.last_answer(&Question::ConfiguredVotes) {
+        Some(Answer::ConfiguredVotes(file)) => file.hosts.clone(),
+        Some(_) | None => return None,
+    };
+    Some(Votes { hosts, device: reported_device_votes(&view.seen).or(view.qdevice_votes)? })
+}
+
+/// The votes of the QDevice as a host's report shows them.
+fn reported_device_votes(seen: &Observation) -> Option<u32> {
+    match seen.last_answer(&Question::Evidence(seen.seen_from.clone()?)) {
+        Some(Answer::Evidence(evidence)) => Some(written_device_votes(&evidence.conf)),
+        Some(_) | None => None,
     }
 }

@@ -7,18 +7,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::rights::{ROLES, RightsScope};
 use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, Tier};
 use spot_planner::plan::reports::checks::policies_without_job;
-use spot_planner::plan::{missed, plan_without_journal, unknown_ways, voters_without_journal};
+use spot_planner::plan::{VoteOutlook, missed, plan_without_journal, unknown_ways};
 use spot_planner::reasons::{Blocked, state_storage};
 use spot_policy::Policy;
+use spot_policy::text::{SourceMark, SourceMarks};
+
+use super::topic::Topic;
 
 /// The part of a policy that a warning concerns.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WarningSubject {
+    /// The list of hosts.
+    Hosts,
     /// The `mac` of a host.
     Mac(HostName),
     Host(HostName),
@@ -28,8 +33,24 @@ pub enum WarningSubject {
     Guests(usize),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+impl WarningSubject {
+    /// Its place in the files.
+    pub fn mark<'m>(&self, marks: &'m SourceMarks) -> Option<&'m SourceMark> {
+        match self {
+            WarningSubject::Hosts => {
+                marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line))
+            }
+            WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
+            WarningSubject::Host(host) => marks.hosts.get(host),
+            WarningSubject::Rule(name) => marks.rules.get(name),
+            WarningSubject::Guests(at) => marks.guests.get(*at),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
 pub struct PolicyWarning {
+    pub topic: Topic,
     pub about: WarningSubject,
     pub sentence: String,
     pub remedy: String,
@@ -117,15 +138,17 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
     gaps
 }
 
-pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+/// `voters` says which hosts will be on for their votes.
+pub fn warnings(policy: &Policy, seen: &Observation, voters: &VoteOutlook) -> Vec<PolicyWarning> {
     let mut warnings = mac_mismatches(policy, seen);
     warnings.extend(false_broadcasts(policy, seen));
     warnings.extend(missing_backup_jobs(policy, seen));
-    warnings.extend(missed_backups(policy, seen));
+    warnings.extend(missed_backups(policy, seen, voters));
     warnings.extend(missing_hibernation_rights(policy, seen));
     warnings.extend(mixed_cpu_vendors(policy, seen));
     warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|(_, block)| {
         Some(PolicyWarning {
+            topic: Topic::UnknownWay(block.host.clone()?),
             about: WarningSubject::Host(block.host?),
             sentence: block.sentence,
             remedy: block.remedy.into(),
@@ -160,6 +183,7 @@ fn mixed_cpu_vendors(policy: &Policy, seen: &Observation) -> Option<PolicyWarnin
 
     let node = seen.node(&other);
     Some(PolicyWarning {
+        topic: Topic::MixedCpuVendors,
         about: WarningSubject::Host(other.clone()),
         sentence: format!(
             "{first} has a CPU from {maker}, {other} one from {other_maker}; live migration \
@@ -181,11 +205,13 @@ fn mac_mismatches(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 
     for (name, host) in policy.hosts() {
         let pve_mac = mac_in_pve(seen, name);
+        let topic = Topic::Mac(name.clone());
         let about = WarningSubject::Mac(name.clone());
         warnings.push(match (host.macs.as_slice(), pve_mac) {
             (_, None) => continue,
             ([], Some(_)) if host.tier == Tier::Low || host.can_wake() => continue,
             ([], Some(mac)) => PolicyWarning {
+                topic,
                 about,
                 sentence: format!("{name} has no `mac`, and PVE would wake it at {mac}"),
                 remedy: format!("write `mac: \"{mac}\"`; without it {name} cannot be woken"),
@@ -195,6 +221,7 @@ fn mac_mismatches(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
                 let other = macs.iter().find_map(|mac| owners.get(mac));
                 let whose = other.map_or(String::new(), |other| format!(", which is {other}'s"));
                 PolicyWarning {
+                    topic,
                     about,
                     sentence: format!(
                         "{name} is woken at {}{whose}, and PVE would wake it at {mac}",
@@ -226,6 +253,7 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
             continue;
         };
         warnings.push(PolicyWarning {
+            topic: Topic::Broadcast(name.clone()),
             about: WarningSubject::Host(name.clone()),
             sentence: format!(
                 "`wake.broadcast` of {name} is {address}, the address of {owner} itself; a packet \
@@ -261,6 +289,10 @@ pub fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Po
             for_hibernation.contains(right.privilege) && !missing_anyway.contains(right)
         })
         .map(|right| PolicyWarning {
+            topic: Topic::MissingPermission {
+                privilege: right.privilege,
+                path: right.path.to_string(),
+            },
             about: WarningSubject::Guests(rule_index),
             sentence: format!(
                 "the policy hibernates VMs, and the API token lacks {} on {} ({})",
@@ -272,7 +304,7 @@ pub fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Po
 }
 
 /// Backups that will not happen, each reported at the host that is off at that time.
-fn missed_backups(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+fn missed_backups(policy: &Policy, seen: &Observation, voters: &VoteOutlook) -> Vec<PolicyWarning> {
     let answer = |question| seen.answers.get(&question).map(|stamped| &stamped.answer);
     let Some(Ok(Answer::BackupJobs(jobs))) = answer(Question::BackupJobs) else {
         return Vec::new();
@@ -284,14 +316,19 @@ fn missed_backups(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let first_host = policy.hosts().keys().next();
     let as_warning = |block: Blocked| {
         let host = block.host.as_ref().or(first_host)?.clone();
+        let remedy = String::from(block.remedy);
         Some(PolicyWarning {
+            topic: Topic::MissedBackup {
+                job: block.part,
+                host: block.host,
+                remedy: remedy.clone(),
+            },
             about: WarningSubject::Host(host),
             sentence: block.sentence,
-            remedy: block.remedy.into(),
+            remedy,
         })
     };
-    let voters = voters_without_journal(policy, seen, None);
-    plan_without_journal(policy, seen, |ctx| missed(ctx, &voters, jobs, storages))
+    plan_without_journal(policy, seen, |ctx| missed(ctx, voters, jobs, storages))
         .into_iter()
         .filter_map(as_warning)
         .collect()
@@ -302,8 +339,14 @@ pub fn missing_backup_jobs(policy: &Policy, seen: &Observation) -> Vec<PolicyWar
     policies_without_job(policy, seen)
         .into_iter()
         .filter_map(|finding| {
-            let about = WarningSubject::Rule(finding.part?.into());
-            Some(PolicyWarning { about, sentence: finding.sentence, remedy: finding.remedy.into() })
+            let name = String::from(finding.part?);
+            let rule = policy.rules().iter().find(|rule| rule.name == name)?;
+            Some(PolicyWarning {
+                topic: Topic::NoBackupJob { storage: rule.for_backups.as_ref()?.storage.clone() },
+                about: WarningSubject::Rule(name),
+                sentence: finding.sentence,
+                remedy: finding.remedy.into(),
+            })
         })
         .collect()
 }

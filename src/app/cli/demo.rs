@@ -8,6 +8,7 @@
 mod advice;
 mod backend;
 mod default_votes;
+mod draft_check;
 mod home;
 mod hours;
 mod narrator;
@@ -28,6 +29,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use backend::{DemoBackend, Publications};
+use draft_check::DraftChecker;
+pub use draft_check::RunningDemo;
 use home::{Home, Origin};
 use hours::VoteRemedy;
 use jiff::Timestamp;
@@ -111,6 +114,13 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     if let Some(((listen, folder), past_week)) = args.page.zip(folder.as_ref()).zip(past_week) {
         let policies = policies::directory(args.policies.as_deref(), &built_in_files, folder)?;
         policies::follow(&policies, folder, policy_sender).await?;
+        let checker = DraftChecker {
+            world: world.clone(),
+            clock: clock.clone(),
+            published: published.clone(),
+        };
+        tokio::task::spawn_local(checker.serve(draft_check::socket_in(folder)));
+
         let local_start = start.to_zoned(script.zone.clone());
         let page = page::open(
             listen,
@@ -400,13 +410,23 @@ impl User {
     }
 }
 
-/// The real client of PVE, connected to the simulated cluster in memory.
+/// The simulated cluster with its machines.
 fn backend(
     policy: &Policy,
     shared: &SharedWorld,
     clock: &LeapClock,
     log: Option<Log>,
 ) -> impl Backend + use<> {
+    spot_story::with_machines(pve_client(policy, shared, clock, log), shared)
+}
+
+/// The real client of PVE, connected to the simulated cluster in memory.
+fn pve_client(
+    policy: &Policy,
+    shared: &SharedWorld,
+    clock: &LeapClock,
+    log: Option<Log>,
+) -> PveBackend {
     let mut transport = MemoryTransport::new(shared.clone(), clock.clone());
     if let Some(log) = log {
         transport = transport.logging(log);
@@ -424,7 +444,6 @@ fn backend(
     drop(world);
 
     let waker = MemoryWaker::new(shared.clone());
-    let client =
-        PveBackend::new(transport, waker, clock.clone(), Endpoints { hosts, prefer, token });
-    spot_story::with_machines(client.standalone(standalone), shared)
+    PveBackend::new(transport, waker, clock.clone(), Endpoints { hosts, prefer, token })
+        .standalone(standalone)
 }

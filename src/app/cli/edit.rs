@@ -11,6 +11,7 @@ mod draft;
 mod editor;
 mod installation;
 mod leftovers;
+mod mistakes;
 mod review;
 mod skips;
 mod target;
@@ -26,7 +27,7 @@ use target::{EditedFile, Located};
 
 use crate::config_path::ConfigPath;
 use crate::terminal::output::{self, escaped};
-use crate::terminal::questions::Interrupted;
+use crate::terminal::questions::{EditAgain, Interrupted, OFFER_TO_EDIT};
 use crate::terminal::{Exit, hints};
 
 pub const HELP: &str = "\
@@ -163,6 +164,14 @@ async fn edit_draft(
             Verdict::Valid { before, after } => {
                 let status = dialog.unless_interrupted(installation.status_for(&file.path)).await?;
                 changes::print(before.as_deref(), &after, status.as_ref())?;
+                let warnings = mistakes::print_warnings(
+                    config,
+                    installation,
+                    file,
+                    draft.path(),
+                    status.as_ref(),
+                );
+                dialog.unless_interrupted(warnings).await??;
                 (format!("Save this as {shown}?"), Outcome::Saved)
             }
             // Otherwise a policy with errors in two files could never be fixed.
@@ -174,8 +183,11 @@ async fn edit_draft(
             Verdict::Invalid => return Ok(Outcome::Declined),
         };
 
-        if !dialog.agrees(question).await? {
-            return Ok(Outcome::Declined);
+        match dialog.agrees(format!("{question} {OFFER_TO_EDIT}")).await {
+            Ok(true) => {}
+            Ok(false) => return Ok(Outcome::Declined),
+            Err(answer) if answer.is::<EditAgain>() => continue,
+            Err(error) => return Err(error),
         }
         // An editor that runs in the background may have written again after the check.
         anyhow::ensure!(draft.read()? == text, "the text has changed since it was checked");

@@ -25,6 +25,14 @@ const INPUT_ENDED: &str = "the input ended before all questions were answered";
 #[error("cancelled")]
 pub struct Interrupted;
 
+/// A yes-or-no question that ends with these words also takes `e`, which results in [`EditAgain`].
+pub const OFFER_TO_EDIT: &str = "(e edits again)";
+
+/// The user has answered neither yes nor no, but wants to go back to the editor.
+#[derive(Debug, thiserror::Error)]
+#[error("the text is to be edited again")]
+pub struct EditAgain;
+
 pub struct Prompter {
     terminal: bool,
     yes: bool,
@@ -217,6 +225,7 @@ impl Prompter {
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
                 "" => prompt("  An answer is needed here.\n")?,
+                "e" | "E" | "edit" if text.ends_with(OFFER_TO_EDIT) => return Err(EditAgain.into()),
                 answer => match yes_or_no(answer) {
                     Ok(is_yes) => return Ok(Some(is_yes)),
                     Err(why) => prompt(&format!("  {why}\n"))?,

@@ -21,7 +21,7 @@ use crate::init::Talking;
 const FILE: &str = "policies/home.yaml";
 const LATER: &str = "sed -i 's/0 20 /0 21 /'";
 const TYPO: &str = "sed -i 's/tier: high/tier: hihg/'";
-const SAVE: &str = "? [y/n]";
+const SAVE: &str = "(e edits again) [y/n]";
 const AGAIN: &str = "Edit it again? [Y/n]";
 const CTRL_C: &str = "\x03";
 

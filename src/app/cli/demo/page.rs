@@ -34,6 +34,9 @@ const BUSY_SPEED: u32 = 10;
 /// been read.
 const QUIET_SPEED: u32 = 30;
 
+/// The beginning of the name of a [`JournalFolder`], and the name of the policy in it.
+pub const FOLDER_PREFIX: &str = "spot-demo-";
+pub const POLICIES: &str = "policies";
 /// The number of folder names that are tried.
 const FOLDER_ATTEMPTS: u32 = 100;
 
@@ -56,7 +59,7 @@ pub struct JournalFolder(PathBuf);
 impl JournalFolder {
     pub fn new() -> anyhow::Result<JournalFolder> {
         let temp_dir = std::env::temp_dir();
-        let name = format!("spot-demo-{}", std::process::id());
+        let name = format!("{FOLDER_PREFIX}{}", std::process::id());
 
         let mut folder = temp_dir.join(&name);
         for attempt in 1.. {
@@ -86,9 +89,9 @@ impl JournalFolder {
         self.0.join("journal.db")
     }
 
-    /// The policy directory of a demo without `--policies`.
+    /// The policy directory, or with `--policies` a link to it.
     pub fn policies(&self) -> PathBuf {
-        self.0.join("policies")
+        self.0.join(POLICIES)
     }
 }
 

@@ -19,6 +19,8 @@ pub fn directory(
     folder: &JournalFolder,
 ) -> anyhow::Result<PathBuf> {
     if let Some(path) = named {
+        // By this link `spot edit` finds the demo that follows a policy.
+        std::os::unix::fs::symlink(std::path::absolute(path)?, folder.policies())?;
         return Ok(path.to_owned());
     }
 

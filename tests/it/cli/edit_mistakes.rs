@@ -1,0 +1,279 @@
+//! `spot edit` names natural mistakes before it saves, and stays quiet about correct edits, while
+//! hosts are on and while they are off. The directory of the same name has the home and the edits.
+
+use std::fs;
+use std::net::TcpListener;
+
+use serde_json::Value;
+use spot_testkit::running::Running;
+
+use crate::fixture::{Home, PROGRAM, spot};
+use crate::init::Talking;
+
+const WORLD: &str = include_str!("edit_mistakes/world.yaml");
+const POLICY: &str = include_str!("edit_mistakes/home.yaml");
+const MISTAKES: &str = include_str!("edit_mistakes/mistakes.tsv");
+const CORRECT_EDITS: &str = include_str!("edit_mistakes/correct.tsv");
+
+const START: &str = "2030-01-07T18:00:00Z";
+const FILE: &str = "policies/home.yaml";
+const SAVE: &str = "(e edits again) [y/n]";
+const NAME_TYPO: &str = "s/name: minecraft/name: mincraft/";
+const UNMATCHED: &str = "warning: no guest of the cluster matches this rule";
+const LONGER_EVENING: &str = "s/17:00/16:30/";
+
+/// The home with these hosts off, and without a service.
+fn home_without(hosts_off: &[&str]) -> Home {
+    let mut world = WORLD.to_owned();
+    for host in hosts_off {
+        world =
+            world.replace(&format!("{{ name: {host},"), &format!("{{ name: {host}, state: off,"));
+    }
+    let home = Home::of(&world, POLICY);
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
+    home
+}
+
+/// A service that has seen the cluster. In a dry run it leaves the hosts as they are.
+fn service_of(home: &Home) -> Running {
+    let mut service = Running::start(&mut home.command(&["run", "--clock", &format!("{START}@1")]));
+    service.says("next backups: nightly");
+    service
+}
+
+/// The home with these hosts off, and a service that has seen their guests before.
+fn served_home_without(hosts_off: &[&str]) -> Home {
+    let mut home = home_without(hosts_off);
+    if !hosts_off.is_empty() {
+        let earlier = home_without(&[]);
+        drop(service_of(&earlier));
+        fs::rename(earlier.path("state"), home.path("state")).expect("moved");
+    }
+    home.running = Some(service_of(&home));
+    home
+}
+
+/// Runs `spot edit` at a terminal, with a sed script in place of the editor.
+fn edit(home: &Home, script: &str, arguments: &str) -> Talking {
+    home.write("edit.sed", script);
+    let line = format!("stty cols 1000; exec \"$SPOT\" edit {arguments}");
+
+    let mut terminal = home.program("script");
+    terminal.env("TMPDIR", home.folder.path());
+    terminal.envs([("SPOT", PROGRAM), ("VISUAL", "sed -i -f edit.sed"), ("SHELL", "/bin/sh")]);
+    Talking::start(terminal.env("TERM", "xterm").args(["-qefc", &line, "/dev/null"]))
+}
+
+/// The output of an edit that is not saved.
+fn declined(home: &Home, script: &str, arguments: &str) -> String {
+    let mut talk = edit(home, script, arguments);
+    talk.says(SAVE);
+    talk.answer("n");
+    talk.ends().1
+}
+
+fn rows(table: &str) -> impl Iterator<Item = Vec<&str>> {
+    table.lines().filter(|line| !line.starts_with('#')).map(|line| line.split('\t').collect())
+}
+
+/// Makes every edit of both tables, and returns the output of the last.
+fn try_all_edits(hosts_off: &[&str]) -> String {
+    let home = served_home_without(hosts_off);
+    let mut failures = Vec::new();
+
+    for row in rows(MISTAKES) {
+        let [name, needed_host, warning, script] = row[..] else { panic!("{row:?}") };
+        if hosts_off.contains(&needed_host) {
+            continue;
+        }
+        let said = declined(&home, script, "");
+        if !said.split_once("warning: ").is_some_and(|(_, rest)| rest.contains(warning)) {
+            failures.push(format!("{name} lacks `{warning}`:\n{said}"));
+        }
+    }
+
+    let mut said = String::new();
+    for row in rows(CORRECT_EDITS) {
+        let [name, script] = row[..] else { panic!("{row:?}") };
+        said = declined(&home, script, "");
+        if ["warning", "not compared", "incomplete"].iter().any(|word| said.contains(word)) {
+            failures.push(format!("{name} is a correct edit:\n{said}"));
+        }
+    }
+
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    said
+}
+
+#[test]
+fn mistakes_are_found_while_all_hosts_are_on() {
+    let said = try_all_edits(&[]);
+    assert!(!said.contains("could not check"), "{said}");
+}
+
+#[test]
+fn mistakes_are_found_while_host3_is_off() {
+    let said = try_all_edits(&["host3"]);
+    let unchecked = "host3 is off, so spot could not check its MAC address, or the disks and \
+                     devices of its guests.";
+    assert!(said.contains(unchecked), "{said}");
+}
+
+#[test]
+fn mistakes_are_found_while_only_host1_is_on() {
+    let said = try_all_edits(&["host2", "host3"]);
+    assert!(said.contains("host2 and host3 are off"), "{said}");
+}
+
+#[test]
+fn an_unknown_name_silences_only_the_rules_that_it_could_match() {
+    let home = home_without(&["host3"]);
+
+    for script in [NAME_TYPO, r"s/\[truenas\]/[gaming]/"] {
+        let said = declined(&home, script, "");
+        assert!(!said.contains("warning") && said.contains("the names, disks and"), "{said}");
+    }
+    // The guest without a name is a VM, and has no tag.
+    for script in ["s/name: jellyfin/name: jelyfin, type: ct/", "s/tag: office/tag: ofice/"] {
+        let said = declined(&home, script, "");
+        assert!(said.contains(UNMATCHED), "{said}");
+    }
+}
+
+#[test]
+fn an_edit_only_reads_and_asks_for_no_report() {
+    let home = home_without(&["host3"]);
+    declined(&home, LONGER_EVENING, "");
+
+    let requests = home.read("requests.jsonl");
+    assert!(requests.contains("/qemu/200/config"), "{requests}");
+    for line in requests.lines() {
+        let request: Value = serde_json::from_str(line).expect("JSON");
+        let path = request["path"].as_str().expect("a path");
+        let is_slow = path.ends_with("/report") || path.starts_with("/nodes/host3");
+        assert!(request["method"] == "GET" && !is_slow, "{line}");
+    }
+}
+
+#[test]
+fn a_mistake_is_fixed_after_e_and_never_prevents_saving() {
+    let home = home_without(&[]);
+
+    let mut talk = edit(&home, NAME_TYPO, "");
+    talk.says(UNMATCHED);
+    talk.says("home.yaml:7:");
+    talk.says(SAVE);
+    home.write("edit.sed", "s/mincraft/minecraft/;s/17:00/16:30/");
+    talk.answer("e");
+    talk.says("Changes:");
+    talk.says(SAVE);
+    talk.answer("y");
+    let (code, said) = talk.ends();
+    assert_eq!((code, said.matches(UNMATCHED).count()), (0, 1), "{said}");
+    assert_eq!(home.read(FILE), POLICY.replace("17:00", "16:30"));
+
+    let (code, said) = edit(&home, NAME_TYPO, "--yes").ends();
+    assert!(code == 0 && said.contains(UNMATCHED), "{said}");
+    assert!(home.read(FILE).contains("mincraft"));
+}
+
+#[test]
+fn old_findings_are_not_repeated_unless_the_old_policy_is_invalid() {
+    let home = home_without(&[]);
+    let flawed = POLICY.replace("minecraft", "mincraft").replace("[truenas]", "[truenas, truenas]");
+    home.write(FILE, &flawed);
+
+    // The new rule moves all others to another line and position.
+    let new_rule = r"s/^guests:$/&\n  - { match: { name: router }, needs: [101, 101] }/";
+    let said = declined(&home, new_rule, "");
+    assert_eq!(said.matches("warning: ").count(), 1, "{said}");
+    assert!(said.contains("101") && said.contains("still has 1 earlier warning;"), "{said}");
+
+    home.write(FILE, &flawed.replace("tier: high", "tier: hihg"));
+    let said = declined(&home, "s/hihg/high/", "");
+    assert!(said.contains(UNMATCHED) && said.contains("is given twice"), "{said}");
+}
+
+#[test]
+fn a_host_that_is_on_for_its_vote_needs_no_wake_for_backups() {
+    let mut home = Home::of(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
+    home.running = Some(service_of(&home));
+
+    let said = declined(&home, r"s/hosts: \[host2, host3\]/hosts: [host3]/", "");
+    assert!(!said.contains("no schedule keeps host2 on"), "{said}");
+}
+
+#[test]
+fn an_edit_goes_on_without_the_cluster_or_the_secret() {
+    let home = home_without(&[]);
+    let not_compared = |why: &str| {
+        let said = declined(&home, NAME_TYPO, "");
+        let line = said.lines().find(|line| line.contains("was not compared with the cluster"));
+        assert!(line.is_some_and(|line| line.contains(why)), "{said}");
+    };
+
+    home.configure(|config| config.replace("env: SPOT_TOKEN", "env: SPOT_UNSET"));
+    not_compared("SPOT_UNSET");
+
+    // These accept connections, and never respond.
+    let mut config = home.config.clone();
+    let _listeners = ["host1", "host2", "host3"].map(|host| {
+        let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let url = format!("https://{}", silent.local_addr().expect("its address"));
+        config = config.replace(&home.cluster.url(host), &url);
+        silent
+    });
+    home.write("spot.yaml", &config);
+    not_compared("did not respond in time");
+}
+
+#[test]
+fn an_edit_in_a_clone_contacts_nothing() {
+    let home = home_without(&[]);
+    home.write("clone/home.yaml", POLICY);
+
+    let said = declined(&home, NAME_TYPO, "clone");
+
+    assert!(said.contains("check --live clone") && !said.contains("warning"), "{said}");
+    assert_eq!(home.read("requests.jsonl"), "");
+}
+
+#[test]
+fn an_edit_is_compared_with_the_cluster_of_a_demo() {
+    let home = home_without(&[]);
+    home.write("trial/home.yaml", POLICY);
+    let mut demo = spot();
+    demo.current_dir(home.folder.path()).env("TMPDIR", home.folder.path());
+    demo.args(["demo", "--world", "world.yaml", "--policies", "trial", "--page", "127.0.0.1:0"]);
+    let mut demo = Running::start(&mut demo);
+    demo.says(" edit /");
+
+    let said = declined(&home, "s/tag: office/tag: ofice/", "trial");
+
+    assert!(said.contains(UNMATCHED) && said.contains("did you mean `office`?"), "{said}");
+    assert_eq!(home.read("requests.jsonl"), "", "the installation's cluster is not asked");
+}
+
+#[test]
+fn check_live_uses_the_names_of_the_service_only_for_warnings() {
+    let home = served_home_without(&["host3"]);
+    let policy = POLICY.replace("minecraft", "mincraft").replace("[truenas]", "[turenas]");
+    home.write("clone/home.yaml", &policy);
+
+    let (code, said) = home.run(&["check", "--live", "clone"]);
+
+    assert!(code == 0 && said.contains(UNMATCHED) && said.contains("300 gaming"), "{said}");
+    assert!(said.contains("warning: guest 201 needs guest turenas"), "{said}");
+}
+
+#[test]
+fn needs_that_names_a_machine_is_told_that_it_takes_only_guests() {
+    let world = format!("{WORLD}machines: [{{ name: filer, mac: 'a8:a1:59:00:00:0c' }}]\n");
+    let home = Home::of(&world, &POLICY.replace("[truenas]", "[filer]"));
+
+    for command in [&["check", "--live"][..], &["doctor"]] {
+        let (_, said) = home.run(command);
+        assert!(said.contains("`needs` takes only guests, and filer is a host or a"), "{said}");
+    }
+}
