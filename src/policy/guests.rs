@@ -43,7 +43,8 @@ section! {
         /// shut it down or hibernate it.
         "pinned" pinned: bool = FLAG, false;
         /// A container may migrate in restart mode: it is shut down, moved and started again. If
-        /// that fails, spot waits a day before it tries again.
+        /// that fails, spot waits a day before it tries again. This key is only about moving: a
+        /// guest that spot has stopped always returns with its host.
         "restart" restart: bool = FLAG, false;
         /// Whether a guest with local disks may migrate: `replicated` (only to hosts with a
         /// replica), `move` (its disks are copied) or `stay` (never).

@@ -56,8 +56,8 @@ section! {
         /// A wake counts as failed if the host is not up after this time. Servers take 2 to 5
         /// minutes.
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
-        /// Quiet hours, written like the windows of `run`, in which its schedule does not wake it.
-        /// `spot up` still does.
+        /// Quiet hours, written like the windows of `run`. In them, its schedules do not wake it,
+        /// not even for a backup. `spot up`, a door, a knock and `needs` still do.
         "quiet" quiet: Vec<Window> = WINDOWS, Vec::new();
         /// If you switch the host on or off outside spot, for example by its power button, spot
         /// returns it to the state that the policies ask for.

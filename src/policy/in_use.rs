@@ -45,8 +45,8 @@ section! {
         /// `idle.for` of its host.
         "quiet_for" quiet_for: Option<Duration> = SOME_LENGTH, None;
         /// The longest time that spot postpones stopping a guest that is in use: by default 6
-        /// hours. Without this key, spot waits up to 24 hours for a guest that you started
-        /// yourself.
+        /// hours. It is a length, not a time of day. Without this key, spot waits up to 24 hours
+        /// for a guest that you started yourself.
         "at_most" at_most: Option<Duration> = SOME_LENGTH, None;
     }
 }

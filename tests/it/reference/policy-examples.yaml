@@ -36,6 +36,16 @@ How long a host stays on:
     - { from: "Mon 18:15", until: "Mon 20:05", on: [host3] }
     - { at: "Mon 20:25", off: [host3] }
 
+Quiet hours:
+  hosts: [{ name: host2, state: off }]
+  begins: Mon 15:00
+  events: [{ at: "Mon 15:05", up: host2, for: 20m }]
+  ends: Mon 18:15
+  expect:
+    - { at: "Mon 15:15", on: [host2] }
+    - { from: "Mon 17:05", until: "Mon 17:55", off: [host2] }
+    - { at: "Mon 18:10", on: [host2] }
+
 A host that sleeps when it is idle:
   hosts: [{ name: host2, state: off }]
   begins: Mon 16:45
