@@ -19,8 +19,8 @@ use crate::terminal::{Exit, output};
 pub const LANGUAGE: &str =
     "Compute what every member of a hypothetical cluster would show, step by step (- for stdin)
 
-FILE is a corosync.conf, which is shown with all its hosts up, or YAML or JSON as below. Only
-`nodes` is required; the nodes get their IDs in their order.
+FILE is a corosync.conf, which is shown with all its hosts up, or YAML or JSON as below. It needs
+`nodes` and a `history`; the nodes get their IDs in their order.
 
   nodes: [{name: n1, votes: 3}, {name: n2}, {name: n3}]
   quorum: {wait_for_all: 0}           # keys of corosync.conf's quorum section

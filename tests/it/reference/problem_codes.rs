@@ -7,8 +7,8 @@ const INTRODUCTION: &str = "# Problem codes
 
 This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
 [`accept`](policy.md#accepted-problems) silences one. Each is shown with its main message, whose capitals stand for names and causes.
-A problem is reported once it has lasted for its delay. [Problems](problems.md) explains when it begins, which can
-itself take some time. `spot status` and the notification show the remedy for your case.
+A problem is reported once it has lasted for its delay. Where that depends on the case, [Problems](problems.md) has it.
+`spot status` and the notification show the remedy for your case.
 ";
 
 const SILENT_CODES: &str = "
@@ -134,12 +134,26 @@ pub fn page() -> String {
 
 fn row(code: &BlockCode, severity: Severity) -> Option<String> {
     let alert = code.definition().alert.filter(|alert| alert.severity == severity)?;
-    let delay = if alert.after.is_zero() { "none".to_owned() } else { exactly(alert.after) };
+    let delay = if has_own_conditions(code) {
+        "[see Problems](problems.md)".to_owned()
+    } else if alert.after.is_zero() {
+        "none".to_owned()
+    } else {
+        exactly(alert.after)
+    };
 
     let remedy =
         if severity == Severity::Urgent { format!(" {} |", remedy(code)) } else { String::new() };
 
     Some(format!("| `{}` | {} | {delay} |{remedy}\n", code.as_str(), message(code)))
+}
+
+/// Whether the table of `problems.md` has this code, and with it its delay.
+fn has_own_conditions(code: &BlockCode) -> bool {
+    include_str!("../../../docs/reference/problems.md")
+        .lines()
+        .filter_map(|line| line.strip_prefix("| ")?.split(" | ").next())
+        .any(|codes| codes.contains(&format!("`{code}`")))
 }
 
 fn remedy(code: &BlockCode) -> &'static str {

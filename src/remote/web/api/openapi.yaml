@@ -152,10 +152,12 @@ paths:
   /api/v1/hosts/{host}/release:
     post:
       tags: [commands]
-      summary: End an `up`, `down`, `test-wake` or `drain` that was requested with this token.
+      summary: >-
+        End this token's drain, or else its `up`, `down` and `test-wake`. Unlike `spot release`,
+        it leaves the drain and the `down` of others.
       description: >-
         If there is nothing to end, the answer is 200 all the same. Only with `yes` does it end
-        what others began, or cancel leases that begin later.
+        the `up` of others, or cancel requests that begin later.
       parameters: *taking-back
       responses: *outcomes
   /api/v1/hosts/{host}/drain:
