@@ -11,7 +11,7 @@ use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 use spot_policy::{HostSettings, Inhibitor, Policy};
 
-use super::settings::HostTerms;
+use super::settings::{GuestTerms, HostTerms};
 use super::users::{User, users};
 use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
@@ -573,7 +573,11 @@ fn unknown_upkeep(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
 
 /// Whether guests may have to migrate before `host` sleeps.
 fn has_migrating_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let is_preferred = ctx.policy.guest_rules().iter().any(|rule| rule.prefer.contains(host));
+    let is_preferred = ctx
+        .policy
+        .guest_rules()
+        .iter()
+        .any(|rule| GuestTerms::of(rule).preferred_hosts.contains(host));
     is_preferred || !ctx.runs_no_guest(host)
 }
 
@@ -654,7 +658,7 @@ fn has_no_time_limit(reason: &Reason) -> bool {
 
 /// The rules of the guests on `host` that have windows of their own, and may not be stopped in them.
 fn guest_schedules(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<usize> {
-    if ctx.policy.guest_rules().iter().all(|rule| rule.run.is_empty()) {
+    if ctx.policy.guest_rules().iter().all(|rule| !GuestTerms::of(rule).has_windows) {
         return BTreeSet::new();
     }
 

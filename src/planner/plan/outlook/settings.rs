@@ -6,7 +6,10 @@
 
 use std::time::Duration;
 
-use spot_policy::{ForBackups, HostSettings, QuorumPolicy, Rescue, Rule, Serves, WakeAhead};
+use spot_model::HostName;
+use spot_policy::{
+    ForBackups, GuestRule, HostSettings, QuorumPolicy, Rescue, Rule, Serves, WakeAhead,
+};
 
 /// A hook may run for this long. A check of `busy_while` is assumed to object for no longer.
 const ASSUMED_HOOK: Duration = Duration::from_mins(30);
@@ -133,6 +136,46 @@ impl ScheduleTerms<'_> {
             (None, None) => WindowCertainty::Certain,
         };
         ScheduleTerms { windows, backups: for_backups.as_ref() }
+    }
+}
+
+/// What the rule of a guest means for the hours of hosts.
+pub struct GuestTerms<'p> {
+    /// Guests may have to migrate before one of these hosts sleeps.
+    pub preferred_hosts: &'p [HostName],
+    /// A guest that may not be stopped keeps its host on in its own windows.
+    pub has_windows: bool,
+}
+
+impl GuestTerms<'_> {
+    pub fn of(rule: &GuestRule) -> GuestTerms<'_> {
+        let GuestRule {
+            // These are modelled.
+            prefer,
+            run,
+            edges: _,
+            // The hours after a use that goes on now are uncertain. A later use is a new event.
+            in_use: _,
+            // The plan turns these into obstacles, carriers and the needs of hosts for each other.
+            otherwise: _,
+            pinned: _,
+            restart: _,
+            local_disks: _,
+            apart: _,
+            preemptible: _,
+            needs: _,
+            serves: _,
+            // This only delays the start of other guests.
+            ready_when: _,
+            // These matter only once somebody has done something, and then show as a lease.
+            knock: _,
+            idle: _,
+            // These only say which guests are meant, and where the rule stands.
+            matches: _,
+            written: _,
+        } = rule;
+
+        GuestTerms { preferred_hosts: prefer, has_windows: !run.is_empty() }
     }
 }
 
