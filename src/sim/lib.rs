@@ -168,7 +168,7 @@ mod tests {
     /// Writers of stories look the words up there.
     #[test]
     fn the_manual_names_every_event_and_every_key() {
-        let manual = include_str!("../../docs/stories.md");
+        let manual = include_str!("../../docs/contributing/stories.md");
         let words: BTreeSet<&str> =
             manual.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).collect();
 
@@ -186,7 +186,7 @@ mod tests {
         .filter(|word| !words.contains(**word))
         .collect();
 
-        assert!(missing.is_empty(), "docs/stories.md lacks {missing:?}");
+        assert!(missing.is_empty(), "docs/contributing/stories.md lacks {missing:?}");
     }
 
     #[test]

@@ -332,7 +332,7 @@ impl StoryDraft {
                 let other = if why.contains("`ways") { "settings" } else { "home" };
                 let key = named_in_error.map_or(other, |(key, _)| key);
                 let place = fields.get(reader, key).map_or_else(|| fields.place(), |at| at.place());
-                let help = "docs/stories.md names every key of a home";
+                let help = "docs/contributing/stories.md names every key of a home";
                 reader.error(&place, why, help);
                 None
             }

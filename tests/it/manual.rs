@@ -147,7 +147,7 @@ fn the_recipe_for_cron_keeps_the_hours_of_its_crontab() {
 
 #[test]
 fn the_example_story_passes() {
-    assert_story_passes(&blocks_of("docs/stories.md", "Stories", "yaml").concat());
+    assert_story_passes(&blocks_of("docs/contributing/stories.md", "Stories", "yaml").concat());
 }
 
 pub fn assert_story_passes(story: &str) {

@@ -172,7 +172,7 @@ impl StoryDraft {
     ) -> Option<()> {
         for host in event.hosts() {
             if self.machines.contains(host.as_str()) && !event.takes_machines() {
-                let help = "docs/stories.md names the events of machines";
+                let help = "docs/contributing/stories.md names the events of machines";
                 reader.error(
                     &located.place(),
                     format!("`{what}` cannot happen to a machine"),
@@ -213,7 +213,7 @@ impl StoryDraft {
         let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
             Ok(event) => event,
             Err(why) => {
-                let help = "docs/stories.md has an example of each event";
+                let help = "docs/contributing/stories.md has an example of each event";
                 reader.error(&located.place(), format!("`{what}` does not take this: {why}"), help);
                 return None;
             }
