@@ -20,7 +20,7 @@ services:
     # The folders below belong to root outside. In the container root has no rights beyond them.
     user: root
     cap_drop: [ALL]
-    # To receive magic packets from other senders, at UDP ports 9, 7 and 40000 (`knock` in a policy).
+    # To receive wake-up packets from other senders, at UDP ports 9, 7 and 40000 (`knock` in a policy).
     # Add NET_RAW for a door with `ports`, which listens at the address of a guest that is off.
     cap_add: [NET_BIND_SERVICE]
     security_opt: ["no-new-privileges:true"]

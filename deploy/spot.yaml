@@ -95,7 +95,7 @@ policies: /etc/spot/policies
 # not. trust: rely on the clock without checking it.
 clock: check
 
-# Magic packets go to these addresses and nowhere else, whatever the policies say. For tests.
+# Wake-up packets go to these addresses and nowhere else, whatever the policies say. For tests.
 # wake_only: ["127.0.0.1:18009"]
 
 # An external monitor that alerts you when spot stops: this URL is called (GET) after each turn, at most

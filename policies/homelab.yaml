@@ -21,7 +21,7 @@ hosts:
 
   host2:
     tier: medium
-    mac: "a8:a1:59:00:00:02"        # the network card that receives magic packets
+    mac: "a8:a1:59:00:00:02"        # the network card that receives wake-up packets
     boot_within: 6m                 # a wake has failed if the host takes longer than this
     min_on: 30m                     # the minimum time that it stays on
     quiet:                          # policies do not wake it at night; `spot up host2` does

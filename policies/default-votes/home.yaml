@@ -21,7 +21,7 @@ hosts:
 
   host2:
     tier: medium
-    mac: "a8:a1:59:00:00:02"        # the network card that receives magic packets
+    mac: "a8:a1:59:00:00:02"        # the network card that receives wake-up packets
     watts: { off: 2, idle: 35, busy: 90 }
 
   host3:

@@ -7,7 +7,7 @@
 #   farm     renders at night, and sleeps when the work is done                 1 vote
 #
 # In Moonlight choose "Wake PC", in Home Assistant the integration "Wake on LAN", on a phone any app
-# for magic packets: each needs the MAC address of the VM's network card, as PVE shows it under
+# for wake-up packets: each needs the MAC address of the VM's network card, as PVE shows it under
 # Hardware. spot receives the packet, wakes gamer and starts the VM.
 #
 # Check this file with `spot check policies/on-demand`; try it with
@@ -35,7 +35,7 @@ guests:
   - match: { tag: games }
     prefer: [gamer]
     otherwise: shutdown
-    knock: true                     # a magic packet for its network card starts it
+    knock: true                     # a wake-up packet for its network card starts it
     idle: 5m                        # gamer sleeps 5 minutes after Windows was shut down
 
   - match: { tag: render }

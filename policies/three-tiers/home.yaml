@@ -24,7 +24,7 @@ hosts:
 
   host2:
     tier: medium
-    mac: "a8:a1:59:00:00:02"        # the network card that receives magic packets
+    mac: "a8:a1:59:00:00:02"        # the network card that receives wake-up packets
     wake: { proven: true }          # on a real cluster, leave this out and run `spot test-wake host2`
     watts: { off: 2, idle: 35, busy: 90 }
 

@@ -325,7 +325,7 @@ fn windows_for(
 fn irregular_use_note(guest: &str, times: usize) -> String {
     format!(
         "{guest} was used {times} times outside the regular hours. A door at its address starts it \
-         when somebody connects. With `knock: true` in its rule, a magic packet starts it."
+         when somebody connects. With `knock: true` in its rule, a wake-up packet starts it."
     )
 }
 

@@ -398,7 +398,7 @@ impl Summariser<'_> {
                 list(ports)
             )),
             None => doors::has_door_or_knock(self.home, vmid).then(|| {
-                "It starts when somebody connects to it or sends it a magic packet.".to_owned()
+                "It starts when somebody connects to it or sends it a wake-up packet.".to_owned()
             }),
         }
     }

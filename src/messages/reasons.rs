@@ -43,7 +43,7 @@ pub const ROWS: &[Row] = &[
         "{client} connected to port {port} of {target} at {since}, which keeps it on for {idle}",
         "",
     ),
-    ("knock", "{by} sent it a magic packet", "[spot undo {host} --yes]"),
+    ("knock", "{by} sent it a wake-up packet", "[spot undo {host} --yes]"),
     ("knock/guest", "{by} sent a wake-up packet for guest {guest}{called}", ""),
     ("left_behind", "guest {guest} should run, and needs this host for that", "[spot down {host}]"),
     (

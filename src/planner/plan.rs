@@ -108,7 +108,7 @@ pub struct Plan {
     /// Conditions on signals that do not count yet. When a reading fulfils one, the service plans
     /// again at once.
     pub awaited: BTreeSet<Condition>,
-    /// The addresses that magic packets are listened for.
+    /// The addresses that wake-up packets are listened for.
     pub watched_macs: BTreeMap<Mac, KnockTarget>,
 
     pub reports: Reports,

@@ -51,7 +51,7 @@ section! {
         "local_disks" local_disks: LocalDisks = word::<LocalDisks>(), LocalDisks::Replicated;
         /// The name of a group. The guests of one group run on different hosts.
         "apart" apart: Option<String> = GROUP, None;
-        /// When spot sees a magic packet for the guest's MAC address, it wakes the host and starts
+        /// When spot sees a wake-up packet for the guest's MAC address, it wakes the host and starts
         /// the guest.
         "knock" knock: bool = FLAG, false;
         /// How long its host stays on after the guest was shut down, if it is on only for this

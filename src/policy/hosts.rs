@@ -35,11 +35,11 @@ section! {
         /// be off, they go first.
         "tier" tier: Tier = word::<Tier>(), Tier::High,
             needs "write `tier: low`, `medium` or `high`: what it costs to run; `low` is always on";
-        /// The MAC address of the network card that receives magic packets, or a list of them.
+        /// The MAC address of the network card that receives wake-up packets, or a list of them.
         "mac" macs: Vec<Mac> = MACS, Vec::new();
         /// PVE's name of this host, if it differs from its name in the policy.
         "node" node: String = NODE, String::new();
-        /// How it is woken, if a plain magic packet is not enough.
+        /// How it is woken, if a plain wake-up packet is not enough.
         "wake" wake: WakeHints = WAKE, WakeHints::default();
         /// How long `spot up` without `--for` keeps it on, and how long it stays on after you
         /// pressed its power button.
@@ -62,7 +62,7 @@ section! {
         /// If you switch the host on or off outside spot, for example by its power button, spot
         /// returns it to the state that the policies ask for.
         "enforce" enforce: bool = FLAG, false;
-        /// A Wake-on-LAN packet that any other device sends to this host counts as `spot up`.
+        /// A wake-up packet that any other device sends to this host counts as `spot up`.
         "knock" knock: bool = FLAG, false;
         /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
         "upkeep" upkeep: bool = FLAG, false;
@@ -93,7 +93,7 @@ section! {
 }
 
 impl HostSettings {
-    /// Where the host's magic packets go, as used in requests.
+    /// Where the host's wake-up packets go, as used in requests.
     pub fn wol_targets(&self) -> Vec<WolTarget> {
         let target = |mac: &Mac| WolTarget {
             mac: *mac,
@@ -125,7 +125,7 @@ impl HostSettings {
 }
 
 section! {
-    /// How a host is woken, if a plain magic packet is not enough.
+    /// How a host is woken, if a plain wake-up packet is not enough.
     pub struct WakeHints {
         /// The wake methods, tried one after the other: `packet` (Wake-on-LAN), or the name
         /// of a BMC, smart plug, URL or program under `ways:` in `spot.yaml`.
@@ -133,11 +133,11 @@ section! {
         /// The broadcast address of its network, such as 192.168.1.255.
         /// By default, routers do not forward it to another network; use `relay` for that.
         "broadcast" broadcast: Option<Ipv4Addr> = BROADCAST, None;
-        /// Magic packets are sent only through this interface, such as vmbr0.
+        /// Wake-up packets are sent only through this interface, such as vmbr0.
         "interface" interface: Option<String> = INTERFACE, None;
         /// The SecureOn password.
         "password" password: Option<String> = PASSWORD, None;
-        /// Another host that also sends a magic packet, through PVE's own Wake-on-LAN.
+        /// Another host that also sends a wake-up packet, through PVE's own Wake-on-LAN.
         "relay" relay: Option<HostName> = RELAY, None;
         /// You confirm that it wakes, so `spot test-wake` is not needed.
         "proven" proven: bool = FLAG, false;
@@ -343,7 +343,7 @@ fn add_warnings(
         reader.warning(
             &fields.place(),
             format!("{name} has no `mac`, so spot can neither wake it nor power it off"),
-            "write `mac: \"…\"` with the address of the NIC that listens for magic packets",
+            "write `mac: \"…\"` with the address of the NIC that listens for wake-up packets",
         );
     }
 

@@ -274,7 +274,7 @@ pub(super) fn preferred_hosts_wake_some_day(
     woken: &BTreeSet<HostName>,
 ) {
     for ParsedFile { reader, draft, .. } in files {
-        // Guests with `knock` are skipped, because a magic packet wakes their hosts too.
+        // Guests with `knock` are skipped, because a wake-up packet wakes their hosts too.
         for GuestDraft { prefer, .. } in draft.guests.iter().filter(|guest| !guest.rule.knock) {
             let asleep: Vec<&(HostName, Position)> = prefer
                 .iter()

@@ -77,7 +77,7 @@ fn main() -> ExitCode {
     }
 
     let arguments = Arguments::from_args();
-    let missing = missing().map(|why| format!("no namespaces for magic packets: {why}"));
+    let missing = missing().map(|why| format!("no namespaces for wake-up packets: {why}"));
     let trials_of = |tests: &[(&str, Test)]| {
         let trials = tests.iter().map(|(name, test)| Trial::test(*name, *test)).collect();
         sample::unless_missing(missing.as_deref(), trials)
@@ -555,7 +555,7 @@ fn wake_two_hosts_for_guests() -> Result<[Duration; 2], Failed> {
     let why = home.asked(&["why", "host3"])?;
     let knocked = why.contains("10.77.0.40 sent a wake-up packet for guest games");
     // Our packets for host3 arrived at the same ports, and must not count as packets from others.
-    let own = why.contains("sent it a magic packet");
+    let own = why.contains("sent it a wake-up packet");
     same(&(knocked, own), &(true, false)).map_err(|_| why)?;
     Ok(took)
 }
@@ -570,7 +570,7 @@ fn foreign_packets_change_nothing() -> Result<(), Failed> {
     home.woken_after(&format!("wakeonlan -i 10.77.0.255 {GAMES}"), "host3")?;
 
     let told = home.service.seen[before..].join("\n");
-    same(&told.matches("sent a magic packet for").count(), &1).map_err(|_| told)?;
+    same(&told.matches("sent a wake-up packet for").count(), &1).map_err(|_| told)?;
     let grown = home.memory()?.saturating_sub(memory);
     same(&(grown < 8_000), &true).map_err(|_| format!("{grown} KiB more").into())
 }

@@ -155,7 +155,7 @@ pub const FILE: Section = Section {
         key("socket", PATH, "`/run/spot/spot.sock`", "The socket by which commands reach the service.").restart(),
         key("policies", Either(&[PATH, Keys(&POLICIES)]), "`/etc/spot/policies`", "The directory or the git repository with the policies."),
         key("clock", Words(&["check", "trust"]), "`check`", "With `check` nothing is powered off unless systemd says that the clock is synchronised.").restart(),
-        key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. This is meant for tests with a simulated cluster."),
+        key("wake_only", OneOrMore(&ADDRESS), "", "Wake-up packets go to these addresses and nowhere else. This is meant for tests with a simulated cluster."),
         key("machines", Named(&Keys(&MACHINE)), "", "Machines outside the cluster that spot switches too, such as a NAS or a backup server."),
         key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs, URLs and programs that switch a host on or measure its power draw. A policy names them in `wake.by` and `watts.from`."),
         key("page", Keys(&PAGE), "", "The web UI and the metrics. Without this key both are disabled."),

@@ -1,4 +1,4 @@
-//! Listens for magic packets while the policy in force has `knock: true` anywhere.
+//! Listens for wake-up packets while the policy in force has `knock: true` anywhere.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -27,7 +27,7 @@ pub async fn listen(
             let faults = listener.faults();
             if ports != reported {
                 let shown: Vec<String> = ports.iter().map(u16::to_string).collect();
-                tracing::info!("listening for magic packets at UDP ports {}", shown.join(", "));
+                tracing::info!("listening for wake-up packets at UDP ports {}", shown.join(", "));
                 reported = ports;
             }
             let has_faults = !faults.is_empty();
@@ -39,7 +39,7 @@ pub async fn listen(
                 // If the queue is full the service is busy, and the sender repeats its packets
                 // anyway.
                 listener.listen(&clock, waited_for, |knock| drop(knocks.try_send(knock))).await;
-                // `listen` returns only if this machine cannot receive magic packets at all. Then
+                // `listen` returns only if this machine cannot receive wake-up packets at all. Then
                 // only the other branches of the `select!` end the wait.
                 std::future::pending::<()>().await;
             };

@@ -268,7 +268,7 @@ impl InitPaths {
         if let Some(address) = answers.wake_only {
             let _ = write!(
                 out,
-                "\n# Magic packets go here and nowhere else: this cluster is a simulated one.\n\
+                "\n# Wake-up packets go here and nowhere else: this cluster is a simulated one.\n\
                  wake_only: [\"{address}\"]\n"
             );
         }

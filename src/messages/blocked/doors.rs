@@ -72,12 +72,12 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "knock_deaf",
-        "magic packets for guests and hosts with `knock` cannot be received: {why}",
+        "wake-up packets for guests and hosts with `knock` cannot be received: {why}",
         "free the port, or give spot the capability CAP_NET_BIND_SERVICE as its systemd unit does",
     ),
     (
         "knock_unread",
-        "magic packets cannot start guest {guest} until spot has read its MAC address on {host}",
+        "wake-up packets cannot start guest {guest} until spot has read its MAC address on {host}",
         "[spot up {host}] once, or `spot up --guest {guest}`",
     ),
     (

@@ -115,7 +115,7 @@ pub enum LeaseOrigin {
     /// is idle.
     #[serde(rename = "asked_open")]
     RequestedWithoutLength,
-    /// A magic packet asked for it.
+    /// A wake-up packet asked for it.
     Knock,
     /// The host was switched on manually.
     Button,
@@ -143,7 +143,7 @@ impl LeaseOrigin {
         )
     }
 
-    /// Whether a person or program asked for it, by a command or a magic packet.
+    /// Whether a person or program asked for it, by a command or a wake-up packet.
     pub fn is_requested(self) -> bool {
         matches!(
             self,

@@ -1,4 +1,4 @@
-//! Magic packets from other senders: which guest or host they are for.
+//! Wake-up packets from other senders: which guest or host they are for.
 //!
 //! The network card of a sleeping host receives them itself. A guest that is off has no card, so
 //! `spot` listens for it and treats each packet as a lease. This applies only to guests and hosts

@@ -1,7 +1,7 @@
 //! Outages. A `rest_when` that holds counts as an outage if its signal comes from a UPS, or if it
 //! overrides leases.
 //!
-//! Other conditions, such as a high price, only pause schedules. In an outage, doors, magic packets
+//! Other conditions, such as a high price, only pause schedules. In an outage, doors, wake-up packets
 //! and preemptible guests wake no host either, and a person's request needs a confirmation.
 
 use std::time::Duration;

@@ -71,7 +71,7 @@ pub enum ReasonSource {
     Signal {
         holds: bool,
     },
-    /// A person or program asked for it, by a command or a magic packet.
+    /// A person or program asked for it, by a command or a wake-up packet.
     Lease {
         by: String,
     },

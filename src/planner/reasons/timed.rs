@@ -175,7 +175,7 @@ fn has_notice_after_restart(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
         })
 }
 
-/// Whether a lease for the guest stands: of a person, a magic packet or a door.
+/// Whether a lease for the guest stands: of a person, a wake-up packet or a door.
 fn has_lease(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     for_guest(facts, guest.vmid).any(|lease| lease.origin != LeaseOrigin::Start)
 }

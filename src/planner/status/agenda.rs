@@ -87,12 +87,12 @@ impl OnDemandView {
 fn on_demand_sentences(policy: &Policy, name: &HostName, host: &HostSettings) -> Vec<String> {
     let mut sentences = Vec::new();
     if host.knock {
-        sentences.push("a magic packet for it keeps it on".to_owned());
+        sentences.push("a wake-up packet for it keeps it on".to_owned());
     }
     for rule in policy.guest_rules() {
         if rule.knock && rule.prefer.first() == Some(name) {
             let guests = guests_matching(&rule.matches);
-            sentences.push(format!("a magic packet for {guests} wakes it and starts them"));
+            sentences.push(format!("a wake-up packet for {guests} wakes it and starts them"));
         }
     }
 

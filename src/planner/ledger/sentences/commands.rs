@@ -45,11 +45,11 @@ pub(super) fn lease_granted(granted: &Entry) -> String {
         (LeaseOrigin::Knock, Some(guest)) => {
             let name = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));
             format!(
-                "{by} sent a magic packet for guest {guest}{name}; {host} stays on until {until}"
+                "{by} sent a wake-up packet for guest {guest}{name}; {host} stays on until {until}"
             )
         }
         (LeaseOrigin::Knock, None) => {
-            format!("{by} sent a magic packet for {host}; it stays on until {until}")
+            format!("{by} sent a wake-up packet for {host}; it stays on until {until}")
         }
         (LeaseOrigin::Start, Some(guest)) => {
             // A guest that may not be stopped outlasts this lease, so its end is not named.

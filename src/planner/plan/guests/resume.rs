@@ -1,4 +1,4 @@
-//! Resumes a VM that has suspended itself when a magic packet, a door, a command or another guest
+//! Resumes a VM that has suspended itself when a wake-up packet, a door, a command or another guest
 //! asks for it.
 //!
 //! A lease that is older than the suspension does not resume the VM, because its user may have
