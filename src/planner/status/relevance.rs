@@ -16,7 +16,8 @@ impl HostView {
     /// The reasons that decide its state now, the main one first.
     pub fn relevant_reasons(&self) -> impl Iterator<Item = &ReasonView> {
         self.reasons.iter().filter(|reason| {
-            let is_needless = reason.code == ReasonCode::FoundOn && self.is_outlasted(reason);
+            let is_needless = (reason.code == ReasonCode::FoundOn && self.is_outlasted(reason))
+                || self.has_longer_request(reason);
             // A `spot down` does not keep a host off that reboots.
             let is_premature = reason.code == ReasonCode::LeaseRest && self.may_be_rebooting;
             !is_needless && !is_premature && !self.is_overruled(reason)
