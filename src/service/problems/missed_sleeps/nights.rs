@@ -48,8 +48,9 @@ pub(super) struct HostNights {
     /// What the last sleeps that were missed in a row have cost, the oldest first.
     missed: Vec<Vec<Cost>>,
     last_missed: Option<Timestamp>,
-    /// When the last night with a lost sleep began, unless a window has been open since.
-    lost_night: Option<Timestamp>,
+    /// When the last night with a lost sleep began and how it stood, unless a window has been open
+    /// since.
+    lost_night: Option<(Timestamp, Stage)>,
     /// When the last night began whose sleep was reported as late.
     late_night: Option<Timestamp>,
     slept_on_time: Option<Timestamp>,
@@ -73,7 +74,10 @@ struct Night {
 enum Stage {
     /// The sleep may still be on time, or be missed.
     Open,
-    /// The sleep is lost, and must not count a second time.
+    /// The host was wanted again before it could sleep. The night must not count a second time, but
+    /// the host may yet go off by itself, as after a request in the middle of a long game.
+    Interrupted,
+    /// A wait has run to its limit. The night must not count a second time.
     Lost,
     /// A whole day has counted as a missed sleep. The rest is another night if it is long enough.
     AfterWholeDay,
@@ -92,7 +96,8 @@ struct Cost {
 #[derive(PartialEq)]
 pub(super) struct Revision {
     missed: usize,
-    times: [Option<Timestamp>; 4],
+    times: [Option<Timestamp>; 3],
+    lost_night: Option<(Timestamp, Stage)>,
     night: Option<(Stage, usize)>,
     is_undecided: bool,
     whole_hours: u64,
@@ -104,7 +109,8 @@ impl HostNights {
         let counted: Duration = kept_on.chain(self.waited.values().copied()).sum();
         Revision {
             missed: self.missed.len(),
-            times: [self.last_missed, self.lost_night, self.late_night, self.slept_on_time],
+            times: [self.last_missed, self.late_night, self.slept_on_time],
+            lost_night: self.lost_night,
             night: self.night.as_ref().map(|night| (night.stage, night.obstacles.len())),
             is_undecided: self.undecided.is_some(),
             whole_hours: counted.as_secs() / 3600,
@@ -143,7 +149,7 @@ impl HostNights {
     pub fn follow(&mut self, turn: &Turn<'_>) {
         if let Some(mut night) = self.night.take() {
             if night.has_reached_limit(turn.now) {
-                self.lose(&mut night, turn);
+                self.lose(&mut night, Stage::Lost, turn);
             }
             self.night = Some(night);
         }
@@ -192,10 +198,10 @@ impl HostNights {
     }
 
     fn new_night(&self, now: Timestamp) -> Night {
-        let is_same_night = self.lost_night.is_some_and(|began| now < began + SAME_NIGHT_WITHIN);
+        let same_night = self.lost_night.filter(|(began, _)| now < *began + SAME_NIGHT_WITHIN);
         Night {
             began: now,
-            stage: if is_same_night { Stage::Lost } else { Stage::Open },
+            stage: same_night.map_or(Stage::Open, |(_, stage)| stage),
             kept_on: Duration::ZERO,
             costs: Vec::new(),
             obstacles: Vec::new(),
@@ -230,7 +236,7 @@ impl HostNights {
         match night.obstacles.iter().map(state).max() {
             // A use may still end before the window opens.
             Some(Use::Active) if !matches!(turn.demand, Demand::Wanted(Want::Soon)) => {
-                self.lose(&mut night, turn);
+                self.lose(&mut night, Stage::Interrupted, turn);
             }
             Some(Use::Active | Use::Paused) => self.undecided = Some(night),
             Some(Use::Over) | None => self.missed.clear(),
@@ -238,18 +244,19 @@ impl HostNights {
     }
 
     /// Notes that the sleep of `night` is lost. It counts as missed unless all of it was excused.
-    fn lose(&mut self, night: &mut Night, turn: &Turn<'_>) {
+    fn lose(&mut self, night: &mut Night, stage: Stage, turn: &Turn<'_>) {
         let counts = match night.stage {
             Stage::Open => !night.kept_on.is_zero(),
             Stage::AfterWholeDay => night.kept_on >= WHOLE_DAY / 2,
+            Stage::Interrupted => false,
             Stage::Lost => return,
         };
         if counts {
             self.count_missed(night, turn);
         }
 
-        night.stage = Stage::Lost;
-        self.lost_night = Some(night.began);
+        night.stage = stage;
+        self.lost_night = Some((night.began, stage));
     }
 
     fn count_missed(&mut self, night: &mut Night, turn: &Turn<'_>) {
@@ -271,6 +278,7 @@ impl HostNights {
 
         self.missed.clear();
         self.waited.clear();
+        self.lost_night = None;
         // A punctual sleep in the evening shows nothing about one that is late every morning.
         if self.late_night.is_none_or(|began| began + SAME_NIGHT_WITHIN <= now) {
             self.slept_on_time = Some(now);
@@ -285,7 +293,7 @@ impl Night {
 
     /// Whether the host was kept on for long enough to have slept, in a night that may still count.
     fn was_worth_a_sleep(&self) -> bool {
-        self.stage != Stage::Lost && self.kept_on >= SHORTEST_SLEEP
+        matches!(self.stage, Stage::Open | Stage::AfterWholeDay) && self.kept_on >= SHORTEST_SLEEP
     }
 
     /// The plan shows no blocks while a backup keeps the host on, so they are taken to hold then.

@@ -149,7 +149,7 @@ fn paste_thresholds(facts: &Facts<'_>, guest: Guest<'_>, steady: &SteadyLoad) ->
 
 fn without_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> String {
     format!(
-        "since no threshold can tell this load from a use, name a signal for its use in \
+        "since no threshold can tell this load from real work, name a signal for its use in \
          `in_use.when`. Or, to stop the guest even while it is in use, {}",
         paste(facts, guest, WrittenRule::ignoring_load)
     )
