@@ -65,7 +65,9 @@ impl PowerOffWatch {
             if now < since + POWER_OFF_WAITS_AT_MOST {
                 continue;
             }
-            if block.code == BlockCode::StorageMounted && ledger.host(&host).prepares_sleep() {
+            let is_seen_mounted = block.code == BlockCode::StorageMounted
+                && block.part.as_deref() != Some(Blocked::UNREAD);
+            if is_seen_mounted && ledger.host(&host).prepares_sleep() {
                 left_mounted.insert(host.clone());
             }
             if waiting_costs_the_owner(ledger, &host) {

@@ -204,12 +204,14 @@ pub fn lasting_mount<'a>(
     server: &HostName,
     storage: &str,
 ) -> Option<LastingMount<'a>> {
-    if facts.policy.host(server).is_none_or(|settings| settings.before_off.is_empty()) {
-        return Some(LastingMount::Plain);
-    }
+    let Some(settings) = facts.policy.host(server) else { return Some(LastingMount::Plain) };
     // A mount gives a host of the cluster no reason, so its hooks always get to run.
     if !facts.seen.is_machine(server) {
-        return None;
+        return settings.before_off.is_empty().then_some(LastingMount::Plain);
+    }
+    // Without a hook that enables the storage again, no guest could wake the machine.
+    if !may_switch_storages(settings) {
+        return Some(LastingMount::Plain);
     }
 
     if facts.ledger.host(server).hooks.left_mounted {
@@ -361,11 +363,21 @@ fn need_of_host(
     machine: &HostName,
     storage: ServedStorage<'_>,
 ) -> Option<(&'static str, String)> {
+    let user = storage.host;
     if !storage.is_enabled {
-        return None;
+        // A job may be added while the machine sleeps, and would fail on the disabled storage.
+        let Some(LastingMount::Backup(job)) = lasting_mount(facts, machine, storage.name) else {
+            return None;
+        };
+        let is_woken_for_job = job
+            .storage
+            .as_ref()
+            .is_some_and(|target| facts.policy.is_on_for_backups(machine, target));
+        return (storage.is_mounted() && !is_woken_for_job).then(|| {
+            coded!(REASONS, "storage/backup", user, storage = storage.name, job = job.id)
+        });
     }
 
-    let user = storage.host;
     let is_up = facts.seen.is_member(machine) && facts.ledger.host(machine).ready.is_some();
     let mount = if storage.is_mounted() {
         // No hook has disabled the storage of a machine that is down, so its mounts hang.
