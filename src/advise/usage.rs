@@ -24,7 +24,7 @@ const SELDOM_STOPPED: f64 = 0.25;
 /// A guest that is in use for this share of its history counts as always in use.
 const ALWAYS: f64 = 0.9;
 /// A guest that never runs for this long may be in use whenever its host is on, so its lowest load
-/// need not be that of idling.
+/// is that of idling only if uses show above it.
 const LONGER_THAN_A_USE: Duration = Duration::from_hours(10);
 /// A backup may take this much longer than the longest one that PVE still lists.
 const BACKUP_SLACK: f64 = 1.25;
@@ -257,13 +257,24 @@ fn idle_level(samples: &[LoadSample]) -> IdleLevel {
     let has_idled =
         runs.iter().any(|run| run.iter().map(length).sum::<Duration>() >= LONGER_THAN_A_USE);
 
-    let loads = runs
+    let loads: Vec<_> = runs
         .into_iter()
         .flat_map(whole_steps)
         .filter_map(average_load)
-        .filter(|load| has_idled || !Thresholds::USUAL.is_load(load.cpu, load.bytes_per_second))
-        .map(|load| MeasuredLoad { cpu_share: load.cpu, bytes_per_second: load.bytes_per_second });
-    IdleLevel::of(loads).unwrap_or_default()
+        .map(|load| MeasuredLoad { cpu_share: load.cpu, bytes_per_second: load.bytes_per_second })
+        .collect();
+    let reaches = |thresholds: Thresholds, load: &MeasuredLoad| {
+        thresholds.is_load(load.cpu_share, load.bytes_per_second)
+    };
+
+    let level = IdleLevel::of(loads.iter().copied()).unwrap_or_default();
+    let has_uses_above =
+        level.thresholds().is_ok_and(|above| loads.iter().any(|load| reaches(above.into(), load)));
+    if has_idled || has_uses_above {
+        return level;
+    }
+    IdleLevel::of(loads.into_iter().filter(|load| !reaches(Thresholds::USUAL, load)))
+        .unwrap_or_default()
 }
 
 /// A run without its first and last step, whose averages may include time in which it was stopped.
@@ -420,6 +431,12 @@ mod tests {
         let evenings = format!("######{}", " ".repeat(42)).repeat(3);
         assert_eq!(judged(&evenings, OffWithHost).0, evenings.replace(' ', "-"));
         assert_eq!(thresholds(&evenings), Some((5, 20)));
+    }
+
+    #[test]
+    fn a_high_idle_level_is_found_in_short_evenings_with_uses_above_it() {
+        let evenings = format!("gggg####gggg{}", " ".repeat(36)).repeat(3);
+        assert_eq!(thresholds(&evenings), Some((27, 50)));
     }
 
     #[test]
