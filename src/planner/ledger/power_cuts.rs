@@ -24,10 +24,28 @@ impl Ledger {
         self.power_cuts = Some(match self.power_cuts.filter(|_| continues) {
             Some(known) => PowerCuts {
                 first_began: known.first_began.min(from),
-                last_began: known.last_began.max(from),
+                // A machine that was shut down in order reports a cut that begins at its boot.
+                last_began: known.last_began.max(from).min(until),
             },
             None => PowerCuts { first_began: from, last_began: from },
         });
         self.power_back = Some(until);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_cut_never_begins_after_the_power_is_back() {
+        let minute = |minute: u64| Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
+        let mut ledger = Ledger::default();
+
+        ledger.power_was_out(minute(45), minute(45));
+        ledger.power_was_out(minute(0), minute(44));
+
+        let cuts = ledger.power_cuts.expect("a cut is known");
+        assert!(Some(cuts.last_began) <= ledger.power_back, "{cuts:?}");
     }
 }
