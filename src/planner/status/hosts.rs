@@ -115,6 +115,9 @@ pub struct WakeAheadView {
     pub wakes_at: Timestamp,
     pub serves_at: Timestamp,
     pub boot_seconds: u64,
+    /// The time allowed for its `after_on` hooks.
+    #[serde(default)]
+    pub hook_seconds: u64,
     /// How many guests will move to it.
     pub guests: u32,
     pub move_seconds: u64,
@@ -291,6 +294,9 @@ impl BlockView {
 impl WakeAheadView {
     fn of(host: &HostName, estimate: &WakeEstimate) -> WakeAheadView {
         let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
+        if estimate.hook_seconds > 0 {
+            takes = format!("{takes}, hooks {} s", estimate.hook_seconds);
+        }
         if estimate.late_seconds > 0 {
             let late = estimate.late_seconds;
             takes = format!("{takes}, plus {late} s because an earlier wake finished late");
@@ -322,6 +328,7 @@ impl WakeAheadView {
             wakes_at: estimate.wakes_at(),
             serves_at: estimate.opens,
             boot_seconds: estimate.boot_seconds,
+            hook_seconds: estimate.hook_seconds,
             guests: estimate.guests,
             move_seconds: estimate.move_seconds,
             late_seconds: estimate.late_seconds,

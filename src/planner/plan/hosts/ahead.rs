@@ -50,8 +50,9 @@ pub struct WakeEstimate {
     pub policy: String,
     /// When the window opens and all guests are there.
     pub opens: Timestamp,
-    /// The boot, and the `after_on` hooks that follow it.
     pub boot_seconds: u64,
+    /// The `after_on` hooks that follow the boot.
+    pub hook_seconds: u64,
     pub guests: u32,
     pub move_seconds: u64,
     /// Added because recent wakes took longer than estimated.
@@ -81,7 +82,7 @@ impl WakeEstimate {
     }
 
     fn lead(&self) -> Duration {
-        let seconds = self.boot_seconds + self.move_seconds + self.late_seconds;
+        let seconds = self.boot_seconds + self.hook_seconds + self.move_seconds + self.late_seconds;
         Duration::from_secs(seconds).min(LONGEST_LEAD)
     }
 }
@@ -238,6 +239,7 @@ fn estimate(
             policy: expected.policy.clone(),
             opens: expected.opens,
             boot_seconds: expected.boot_seconds,
+            hook_seconds: 0,
             guests: expected.guests,
             move_seconds: expected.move_seconds,
             late_seconds: 0,
@@ -260,7 +262,8 @@ fn estimate(
     let mut estimate = WakeEstimate {
         policy,
         opens,
-        boot_seconds: boot_and_hooks(ctx, host, settings).as_secs(),
+        boot_seconds: boot_time(record, settings).as_secs(),
+        hook_seconds: hook_time(ctx.policy, host, &record.hooks).as_secs(),
         guests: incoming.guests,
         move_seconds: incoming.seconds,
         late_seconds: record.late_seconds(),
@@ -385,7 +388,7 @@ fn entry_of_beginning_wake(
         opens: estimate.opens,
         boot_seconds: estimate.boot_seconds,
         guests: estimate.guests,
-        move_seconds: estimate.move_seconds + estimate.late_seconds,
+        move_seconds: estimate.hook_seconds + estimate.move_seconds + estimate.late_seconds,
     })
 }
 
