@@ -58,8 +58,10 @@ fn find<'a>(
 
         let further = addresses.get(host).map(Vec::as_slice).unwrap_or_default();
         for (storage, config) in configured_at(seen, host, further) {
-            // A storage that hooks enable for each run would otherwise be reported anew each time.
-            let is_in_use = !config.disabled || may_switch_storages(settings);
+            let undeclared = Undeclared { server: host, name: storage, config };
+            // A storage that hooks enable for each backup would otherwise be reported anew each time.
+            let is_in_use =
+                !config.disabled || (may_switch_storages(settings) && undeclared.has_job(seen));
             let has_other_users = is_in_use
                 && config.hosts.as_ref().is_none_or(|users| users.iter().any(|user| user != host));
             let is_served = settings
@@ -69,7 +71,7 @@ fn find<'a>(
             let is_declared =
                 is_served || (is_backup_server(config) && policy.is_on_for_backups(host, storage));
             if has_other_users && !is_declared {
-                found.push(Undeclared { server: host, name: storage, config });
+                found.push(undeclared);
             }
         }
     }
