@@ -25,7 +25,10 @@ pub fn copy(old: &Path, new: &File) -> io::Result<()> {
     let created = new.metadata()?;
 
     if created.uid() != wanted.uid() {
-        fchown(new, Some(wanted.uid()), None)?;
+        fchown(new, Some(wanted.uid()), None).map_err(|error| {
+            let why = "it belongs to another user; run the command as root, for example with sudo";
+            io::Error::new(error.kind(), why)
+        })?;
     }
 
     let mut mode = wanted.mode();

@@ -65,8 +65,11 @@ pub fn locate(
     })
 }
 
+/// The repository that etckeeper keeps of all of `/etc` is no clone of the policy.
 fn is_in_clone(path: &Path) -> bool {
-    path.ancestors().any(|directory| directory.join(".git").exists())
+    path.ancestors()
+        .filter(|directory| *directory != Path::new("/etc"))
+        .any(|directory| directory.join(".git").exists())
 }
 
 fn ensure_exists(path: &Path) -> anyhow::Result<()> {
