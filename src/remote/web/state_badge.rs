@@ -6,11 +6,10 @@ use spot_planner::status::{HostView, StateCode, Status};
 use super::buttons::turning_off;
 use super::page::PageContext;
 
-/// The badge "on" would suggest that all is as usual, so a freeze or a drain takes its place.
 pub(super) fn badges(status: &Status, host: &HostView) -> Markup {
     let power_state = power_state(status, host);
     let set_aside = set_aside(host);
-    let shows_power_state = set_aside.is_empty() || power_state != StateCode::On.word();
+    let shows_power_state = shows_power_state(status, host);
 
     html! {
         @if shows_power_state { span.state { (power_state) } }
@@ -21,7 +20,12 @@ pub(super) fn badges(status: &Status, host: &HostView) -> Markup {
     }
 }
 
-/// Since when the host is on or off. After the badge of a freeze or a drain, it repeats which.
+/// The badge "on" would suggest that all is as usual, so a freeze or a drain takes its place.
+fn shows_power_state(status: &Status, host: &HostView) -> bool {
+    set_aside(host).is_empty() || power_state(status, host) != StateCode::On.word()
+}
+
+/// Since when the host is on or off. It names that state if no badge does.
 pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let status = ctx.status();
     let since = match turning_off(status, host) {
@@ -32,7 +36,7 @@ pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     html! {
         @if let Some(since) = since {
             span.since {
-                @if !set_aside(host).is_empty() { " " (power_state(status, host)) }
+                @if !shows_power_state(status, host) { " " (power_state(status, host)) }
                 " since " (ctx.when(since))
             }
         }
