@@ -51,6 +51,19 @@ cases:
     says: [Its lowest load is 3 % CPU and 200 kB/s, "in_use: { cpu: 10%, traffic: 800 kB/s }"]
     real_use: { guest: 200, cpu: 3%, network: 4 MB/s }
 
+  - name: a stream after quiet hours
+    story:
+      policy: { policies: [{ name: hours, hosts: [host2], run: [{ from: "19:00", to: "23:00" }] }] }
+      begins: Mon 18:45
+      events:
+        - { at: "Mon 19:10", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
+        - { at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 900 kB/s } }
+      ends: Tue 06:00
+      expect: [{ warned: [always_sends], of: [200] }]
+    warning: always_sends
+    # A threshold above this load would cut off every later film.
+    says: [nothing needs changing, no threshold can tell]
+
   - name: a cron job
     story:
       guests:

@@ -70,7 +70,7 @@ impl MissedSleeps {
         let facts = LazyCell::new(|| Facts::new(policy, seen, ledger, status.at));
 
         if status.is_complete() {
-            self.loads.note(&seen.activity, status.at);
+            self.loads.note(seen, status.at);
             self.follow_hosts(outcomes, &|| &facts);
         }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
-use spot_model::{GuestActivity, HostName, LoadRecord, LoadSample, Vmid};
+use spot_model::{HostName, LoadFigures, LoadSample, Observation, ObservedGuest, RunState, Vmid};
 use spot_planner::plan::rate_in_words;
 use spot_planner::reasons::idle_level::{IdleLevel, MeasuredLoad, NoThresholds, UseThresholds};
 use spot_planner::reasons::load::{self, SENT_BYTES_PER_SECOND, Thresholds};
@@ -20,8 +20,6 @@ const SHORTEST_STEP: Duration = Duration::from_secs(10);
 const LONGEST_STEP: Duration = Duration::from_mins(10);
 /// A day of usual polls. A sample takes 32 bytes.
 const SAMPLES_AT_MOST: usize = 3000;
-/// Further guests get a remedy without figures.
-const FOLLOWED_AT_MOST: usize = 64;
 /// A shorter time says nothing about a load.
 const WATCHED_AT_LEAST: Duration = Duration::from_hours(1);
 /// The load of this time before a missed sleep is taken to be what has kept the host on.
@@ -85,6 +83,22 @@ impl Sample {
     }
 }
 
+/// How closely a load is followed.
+#[derive(Clone, Copy)]
+struct Watch {
+    step: Duration,
+    /// No further guest is followed beyond this number. Its remedy then has no figures.
+    followed_at_most: usize,
+}
+
+impl Watch {
+    /// Every poll, so that bursts show.
+    const CLOSE: Watch = Watch { step: SHORTEST_STEP, followed_at_most: 128 };
+    /// For a guest that has not had load yet. Its quiet hours must be known when its first long use
+    /// comes, or that use would be taken for its lowest load.
+    const LOOSE: Watch = Watch { step: Duration::from_mins(5), followed_at_most: 64 };
+}
+
 /// What counts as load at present.
 struct Criteria {
     thresholds: Thresholds,
@@ -96,8 +110,8 @@ struct Criteria {
 pub(super) struct LoadHistory(BTreeMap<Measured, VecDeque<Sample>>);
 
 impl LoadHistory {
-    /// Adds the measurements of one observation. It has none of guests that never had load.
-    pub fn note(&mut self, activity: &GuestActivity, now: Timestamp) {
+    /// Adds the measurements of one observation.
+    pub fn note(&mut self, seen: &Observation, now: Timestamp) {
         self.0.retain(|_, samples| {
             let is_kept = |sample: &Sample| (sample.at..sample.at + KEPT_FOR).contains(&now);
             while samples.front().is_some_and(|sample| !is_kept(sample)) {
@@ -106,23 +120,33 @@ impl LoadHistory {
             !samples.is_empty()
         });
 
-        for (host, record) in &activity.hosts {
-            self.add(Measured::Host(host.clone()), record, now);
+        for (host, record) in &seen.activity.hosts {
+            self.add(Measured::Host(host.clone()), record.figures, Watch::CLOSE, now);
         }
-        for (guest, record) in activity.guests.iter().filter(|(_, record)| record.stretch.is_some())
-        {
-            self.add(Measured::Guest(*guest), record, now);
+        for (vmid, guest) in &seen.guests {
+            let (figures, watch) = match seen.activity.guests.get(vmid) {
+                Some(record) if record.stretch.is_some() => (record.figures, Watch::CLOSE),
+                Some(record) => (record.figures, Watch::LOOSE),
+                None => (quiet_figures(guest), Watch::LOOSE),
+            };
+            self.add(Measured::Guest(*vmid), figures, watch, now);
         }
     }
 
-    fn add(&mut self, measured: Measured, record: &LoadRecord, now: Timestamp) {
-        let Some(figures) = record.figures else { return };
-        if self.0.len() >= FOLLOWED_AT_MOST && !self.0.contains_key(&measured) {
+    fn add(
+        &mut self,
+        measured: Measured,
+        figures: Option<LoadFigures>,
+        watch: Watch,
+        now: Timestamp,
+    ) {
+        let Some(figures) = figures else { return };
+        if self.0.len() >= watch.followed_at_most && !self.0.contains_key(&measured) {
             return;
         }
 
         let samples = self.0.entry(measured).or_default();
-        if samples.back().is_some_and(|last| now < last.at + SHORTEST_STEP) {
+        if samples.back().is_some_and(|last| now < last.at + watch.step) {
             return;
         }
         if samples.len() >= SAMPLES_AT_MOST {
@@ -168,6 +192,19 @@ impl LoadHistory {
         };
         pattern_of(self.0.get(&Measured::Guest(vmid))?, &criteria)
     }
+}
+
+/// The figures of a running guest that has no record of load.
+fn quiet_figures(guest: &ObservedGuest) -> Option<LoadFigures> {
+    if guest.status != RunState::Running {
+        return None;
+    }
+
+    Some(LoadFigures {
+        cpu: guest.cpu?,
+        bytes_per_second: guest.traffic.and_then(|traffic| traffic.bytes_per_second),
+        sent_per_second: guest.traffic.and_then(|traffic| traffic.sent_per_second),
+    })
 }
 
 fn pattern_of(samples: &VecDeque<Sample>, criteria: &Criteria) -> Option<LoadPattern> {

@@ -47,20 +47,18 @@ pub(super) fn advise_sender(
     guest: Guest<'_>,
     load: &LoadPattern,
 ) {
-    let remedy = match load {
+    let otherwise = match load {
         LoadPattern::Steady(steady) => {
             finding.sentence += &format!(". Its lowest load is {}", lowest_load(steady));
-            format!(
-                "to have spot wait for a use above that, {}",
-                paste_thresholds(facts, guest, steady)
-            )
+            paste_thresholds(facts, guest, steady)
         }
         LoadPattern::FullCpu { .. } | LoadPattern::Bursts | LoadPattern::Varying => {
             without_thresholds(facts, guest)
         }
         LoadPattern::Signal => return,
     };
-    finding.remedy = remedy.into();
+    finding.remedy =
+        format!("if that is one long use, nothing needs changing. Otherwise, {otherwise}").into();
 }
 
 fn of_guest(facts: &Facts<'_>, guest: Guest<'_>, load: Option<&LoadPattern>) -> (String, String) {
