@@ -25,7 +25,6 @@ use cluster_view::ClusterView;
 pub use cluster_view::why_no_answer;
 pub use config_file::is_config_file;
 pub use diagnosis::Diagnosis;
-use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
@@ -267,16 +266,6 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
 /// The policy in force without a service; if it has errors, returns the first one.
 pub fn current_policy(config: &Config) -> anyhow::Result<Policy> {
     valid_policy(&config.policies, config.policies.in_force(&config.state))
-}
-
-/// The time zone of the policies, also if they have errors.
-pub fn zone(config: &Config) -> Option<TimeZone> {
-    let reading = config.policies.in_force(&config.state).read();
-    reading
-        .policy
-        .as_ref()
-        .and_then(|policy| policy.zone().cloned())
-        .or_else(|| reading.marks.zones.into_iter().next().map(|(zone, _)| zone))
 }
 
 /// The policy of a folder or file.

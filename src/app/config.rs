@@ -104,6 +104,16 @@ pub struct Config {
 }
 
 impl Config {
+    /// The time zone of the policies, also if they have errors.
+    pub fn zone(&self) -> Option<jiff::tz::TimeZone> {
+        let reading = self.policies.in_force(&self.state).read();
+        reading
+            .policy
+            .as_ref()
+            .and_then(|policy| policy.zone().cloned())
+            .or_else(|| reading.marks.zones.into_iter().next().map(|(zone, _)| zone))
+    }
+
     /// The hosts, and the machines beside them.
     pub fn host_names(&self) -> BTreeSet<HostName> {
         self.hosts

@@ -335,7 +335,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// `spot.yaml` as it is now.
     fn config(&self) -> anyhow::Result<Config> {
         let config = connect::read_config(self.file)?;
-        if let Some(zone) = check::zone(&config) {
+        if let Some(zone) = config.zone() {
             output::set_time_zone(zone);
         }
         Ok(config)

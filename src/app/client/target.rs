@@ -5,7 +5,6 @@ use jiff::tz::TimeZone;
 use spot_pve::Secret;
 use spot_remote::control::{ControlClient, ControlError, Query, RemoteService};
 
-use crate::check;
 use crate::config::Config;
 use crate::config_path::ConfigPath;
 use crate::terminal::output;
@@ -35,7 +34,7 @@ impl<'a> Target<'a> {
     /// The time zone of the policies.
     pub fn zone(self) -> Option<TimeZone> {
         match self {
-            Target::Local(config) => check::zone(config),
+            Target::Local(config) => config.zone(),
             Target::Remote(_, zone) => zone.cloned(),
         }
     }
