@@ -23,6 +23,12 @@ use super::warnings::{self, PolicyWarning, WarningSubject};
 /// How long the cluster is read. An edit waits five seconds at most, including the comparison.
 pub const READ_WITHIN: Duration = Duration::from_millis(4_500);
 
+/// When the reading of the cluster ends, if it begins now.
+#[expect(clippy::disallowed_methods, reason = "a person waits in real time, also in the demo")]
+pub fn deadline() -> tokio::time::Instant {
+    tokio::time::Instant::now() + READ_WITHIN
+}
+
 /// It is serialisable, because a demo makes the comparison in its own process.
 #[derive(Default, Serialize, Deserialize)]
 pub struct DraftComparison {

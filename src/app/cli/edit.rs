@@ -161,14 +161,14 @@ async fn edit_draft(
         file.ensure_unchanged()?;
 
         let (question, outcome) = match review::check(config, file, draft)? {
-            Verdict::Valid { before, after } => {
+            Verdict::Valid { before, after, versions } => {
                 let status = dialog.unless_interrupted(installation.status_for(&file.path)).await?;
                 changes::print(before.as_deref(), &after, status.as_ref())?;
                 let warnings = mistakes::print_warnings(
                     config,
                     installation,
                     file,
-                    draft.path(),
+                    &versions,
                     status.as_ref(),
                 );
                 dialog.unless_interrupted(warnings).await??;

@@ -18,11 +18,11 @@ use spot_sim::{LeapClock, SharedWorld};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::watch;
-use tokio::time::{Instant, timeout};
+use tokio::time::timeout;
 
 use super::page::{FOLDER_PREFIX, JournalFolder, POLICIES};
 use crate::check::cluster_view::{ClusterView, observe_briefly};
-use crate::check::draft::{DraftComparison, READ_WITHIN};
+use crate::check::draft::{DraftComparison, READ_WITHIN, deadline};
 use crate::terminal::output;
 
 const SOCKET: &str = "edit.sock";
@@ -62,7 +62,7 @@ impl DraftChecker {
     }
 
     async fn respond(&self, mut stream: UnixStream) -> anyhow::Result<()> {
-        let deadline = Instant::now() + READ_WITHIN;
+        let deadline = deadline();
         let mut request = Vec::new();
         let mut limited = (&mut stream).take(REQUEST_BYTES_AT_MOST);
         timeout(READ_WITHIN, limited.read_to_end(&mut request)).await??;

@@ -1,19 +1,14 @@
 //! Prints the warnings that a valid draft has and the saved policy has not: those of its text, and
 //! those of a comparison with the cluster. None of them prevents saving.
 
-use std::path::Path;
-
-use spot_io::policy_source::{PolicyRevision, read_folder};
 use spot_planner::status::Status;
 use spot_policy::Policy;
-use spot_policy::text::PolicyFile;
-use tokio::time::Instant;
 
 use super::installation::Installation;
+use super::review::Versions;
 use super::target::EditedFile;
-use super::whole_policy::WholePolicy;
 use crate::check::cluster_view::ClusterView;
-use crate::check::draft::{DraftComparison, READ_WITHIN};
+use crate::check::draft::{DraftComparison, deadline};
 use crate::check::{self, DraftWarnings};
 use crate::cli::demo::RunningDemo;
 use crate::config::Config;
@@ -24,29 +19,23 @@ use crate::terminal::output::{self, escaped};
 /// More warnings would push the list of changes far off the screen.
 const SHOWN_AT_MOST: usize = 10;
 
-/// `draft` is the path of the edited copy of `file`, and `status` that of the service which reads
-/// this policy.
+/// `status` is that of the service which reads this policy.
 pub async fn print_warnings(
     config: &ConfigPath,
     installation: &Installation,
     file: &EditedFile,
-    draft: &Path,
+    versions: &Versions,
     status: Option<&Status>,
 ) -> anyhow::Result<()> {
-    let mut versions = file.policies.iter().map(|whole| (whole, saved_and_edited(whole, draft)));
-    let Some((whole, (saved, edited))) = versions.find(|(_, (_, edited))| !edited.read().refused())
-    else {
-        return Ok(());
-    };
-
-    let DraftWarnings { before, after, mut new, old } = DraftWarnings::of(config, &saved, &edited);
+    let Versions { source: path, saved, edited } = versions;
+    let DraftWarnings { before, after, mut new, old } = DraftWarnings::of(config, saved, edited);
     let Some(policy) = &after.policy else { return Ok(()) };
-    let source = escaped(&hints::quoted(&whole.source.to_string_lossy()));
+    let source = escaped(&hints::quoted(&path.to_string_lossy()));
 
     let comparison = if installation.policy_with(&file.path).is_some() {
         Some(compare_with_cluster(config, before.policy.as_ref(), policy, status).await)
-    } else if let Some(demo) = RunningDemo::following(&whole.source).await {
-        let comparison = demo.compare(&saved, &edited).await;
+    } else if let Some(demo) = RunningDemo::following(path).await {
+        let comparison = demo.compare(saved, edited).await;
         Some(comparison.unwrap_or_else(|why| DraftComparison::failed(&why)))
     } else {
         None
@@ -83,26 +72,13 @@ pub async fn print_warnings(
     Ok(())
 }
 
-/// The files of `whole` as they are saved, and with the text at `draft` in place of the edited one.
-fn saved_and_edited(whole: &WholePolicy, draft: &Path) -> (PolicyRevision, PolicyRevision) {
-    let saved = read_folder(&whole.source);
-
-    let mut edited = saved.clone();
-    edited.files.retain(|file| file.name != whole.name);
-    edited.faults.retain(|fault| fault.file != whole.name);
-    let renamed = |file| PolicyFile { name: whole.name.clone(), ..file };
-    edited.files.extend(read_folder(draft).files.into_iter().map(renamed));
-    edited.files.sort_by(|file, other| file.name.cmp(&other.name));
-    (saved, edited)
-}
-
 async fn compare_with_cluster(
     config: &ConfigPath,
     before: Option<&Policy>,
     after: &Policy,
     status: Option<&Status>,
 ) -> DraftComparison {
-    let deadline = Instant::now() + READ_WITHIN;
+    let deadline = deadline();
     let config = match Config::read(&config.path) {
         Ok(config) => config,
         Err(faults) => {

@@ -1,5 +1,7 @@
 //! Checks the whole policy with a draft in place of its file.
 
+use std::path::PathBuf;
+
 use spot_io::policy_source::{PolicyRevision, read_folder};
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, ParsedPolicy, Severity};
@@ -16,10 +18,18 @@ pub enum Verdict {
     Valid {
         before: Option<Box<Policy>>,
         after: Box<Policy>,
+        versions: Box<Versions>,
     },
     /// The policy was not valid before either, and none of its errors is in the draft.
     ErrorsElsewhere,
     Invalid,
+}
+
+/// The files of the policy at `source`, as they are saved and with the draft.
+pub struct Versions {
+    pub source: PathBuf,
+    pub saved: PolicyRevision,
+    pub edited: PolicyRevision,
 }
 
 /// Prints the errors and warnings as `spot check` does.
@@ -33,13 +43,17 @@ pub fn check(config: &ConfigPath, file: &EditedFile, draft: &Draft) -> anyhow::R
         );
     }
 
-    let before = read_folder(&whole.source).read().policy.map(Box::new);
+    let saved = read_folder(&whole.source);
+    let before = saved.read().policy.map(Box::new);
     // A file whose name ends in capitals is left out if it has errors, and the rest stays valid.
     let is_at_fault = reading.left_out.contains(&whole.name)
         || errors(&reading).any(|error| error.file == whole.name);
     Ok(match reading.policy {
         _ if is_at_fault => Verdict::Invalid,
-        Some(after) => Verdict::Valid { before, after: Box::new(after) },
+        Some(after) => {
+            let versions = Versions { source: whole.source.clone(), saved, edited: files };
+            Verdict::Valid { before, after: Box::new(after), versions: Box::new(versions) }
+        }
         None if before.is_none() => Verdict::ErrorsElsewhere,
         None => Verdict::Invalid,
     })
