@@ -165,7 +165,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "backup_failed/lost",
-        "backup job {job} has probably not backed up all its guests, because {host} did not respond ({time})",
+        "backup job {job} has probably missed some guests, because {host} did not respond ({time})",
         "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
