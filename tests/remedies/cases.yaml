@@ -771,6 +771,7 @@ not_played:
   blocked backup_failed/frozen: &steps the story a-missed-backup-is-repeated-on-a-frozen-host carries it out
   causes remedy/up_server: *steps
   # Only its advice differs from a case above.
+  blocked backup_failed/lost: the case of backup_failed carries out the same command
   blocked wake_failing/no_packet: the case of wake_failing carries out the same command
   # This takes several rounds.
   blocked sleep_undone: the story the-ha-balancer-moves-it-back carries it out

@@ -570,7 +570,7 @@ fn foreign_packets_change_nothing() -> Result<(), Failed> {
     home.woken_after(&format!("wakeonlan -i 10.77.0.255 {GAMES}"), "host3")?;
 
     let told = home.service.seen[before..].join("\n");
-    same(&told.matches("sent a wake-up packet for").count(), &1).map_err(|_| told)?;
+    same(&told.matches("; host3 stays on until").count(), &1).map_err(|_| told)?;
     let grown = home.memory()?.saturating_sub(memory);
     same(&(grown < 8_000), &true).map_err(|_| format!("{grown} KiB more").into())
 }

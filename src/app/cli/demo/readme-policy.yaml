@@ -1,5 +1,6 @@
 timezone: Europe/Berlin
 hosts:
+  # The tier says what a host costs to run: low stays on; medium and high may sleep, high first.
   host1: { tier: low, watts: 8 }                                 # always on, with three votes in corosync.conf
   host2: { tier: medium, mac: "a8:a1:59:00:00:02", watts: 35 }   # on in the evenings
   host3: { tier: high, mac: "a8:a1:59:00:00:03", watts: 85 }     # on after `spot up host3`
