@@ -95,6 +95,9 @@ impl Crontab {
 
     /// Parses the end of a window, whose time may also be `24:00`.
     pub fn end_of_window(text: &str) -> Result<Crontab, CronError> {
+        if let Some(days) = text.strip_suffix("midnight") {
+            return fault("`midnight` is not accepted as a time", format!("write `{days}24:00`"));
+        }
         let Some(days) = days_before_end_of_day(text) else { return text.parse() };
 
         // A suggestion must not move the end to the beginning of the day.

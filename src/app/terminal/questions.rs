@@ -27,6 +27,8 @@ pub struct Interrupted;
 
 /// A yes-or-no question that ends with these words also takes `e`, which results in [`EditAgain`].
 pub const OFFER_TO_EDIT: &str = "(e edits again)";
+/// This question takes `e` for yes, because that is the habit from the other one.
+pub const EDIT_IT_AGAIN: &str = "Edit it again?";
 
 /// The user has answered neither yes nor no, but wants to go back to the editor.
 #[derive(Debug, thiserror::Error)]
@@ -225,6 +227,7 @@ impl Prompter {
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
                 "" => prompt("  An answer is needed here.\n")?,
+                "e" | "E" | "edit" if text == EDIT_IT_AGAIN => return Ok(Some(true)),
                 "e" | "E" | "edit" if text.ends_with(OFFER_TO_EDIT) => return Err(EditAgain.into()),
                 answer => match yes_or_no(answer) {
                     Ok(is_yes) => return Ok(Some(is_yes)),

@@ -89,6 +89,7 @@ fn a_mistake_with_24_00_gets_a_remedy_that_keeps_its_meaning() {
         ("24:00", "06:00", "`00:00`, with the following day"),
         ("Sat 24:00", "2h", "`00:00`, with the following day"),
         ("Mon-Fri 08:00", "Mo-Fr 24:00", "`Mon-Fri 24:00`"),
+        ("Sat 08:00", "Sun midnight", "`Sun 24:00`"),
         ("08:00", "24:30", "from 0 to 23"),
     ] {
         let error = Window::parse(from, to, "UTC").unwrap_err();

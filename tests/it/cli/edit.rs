@@ -187,17 +187,19 @@ fn the_file_behind_a_link_is_replaced_with_its_owner_and_mode() {
 
 #[test]
 fn an_error_is_fixed_in_a_second_round() {
-    let desk = Desk::new();
     let editor = "sed -i -e 's/hihg/medium/' -e 's/tier: high/tier: hihg/'";
 
-    let mut talk = desk.edit(editor, "");
-    talk.says("policies/home.yaml:6:");
-    talk.says(AGAIN);
-    talk.answer("");
-    let (code, said) = answered(talk, SAVE, "y");
+    for answer in ["", "e"] {
+        let desk = Desk::new();
+        let mut talk = desk.edit(editor, "");
+        talk.says("policies/home.yaml:6:");
+        talk.says(AGAIN);
+        talk.answer(answer);
+        let (code, said) = answered(talk, SAVE, "y");
 
-    assert_eq!(code, 0, "{said}");
-    assert_eq!(desk.read(FILE), POLICY.replace("tier: high", "tier: medium"));
+        assert_eq!(code, 0, "{said}");
+        assert_eq!(desk.read(FILE), POLICY.replace("tier: high", "tier: medium"));
+    }
 }
 
 #[test]

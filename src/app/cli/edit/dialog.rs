@@ -15,7 +15,7 @@ use tokio::sync::oneshot;
 use super::editor::Editor;
 use crate::cli::job::Signals;
 use crate::terminal::output;
-use crate::terminal::questions::{Interrupted, Prompter};
+use crate::terminal::questions::{EDIT_IT_AGAIN, Interrupted, Prompter};
 
 /// An editor that ends sooner may have only passed the file on to a window of its own.
 const RETURNS_AT_ONCE_WITHIN: SignedDuration = SignedDuration::from_secs(3);
@@ -88,7 +88,7 @@ impl Dialog {
     }
 
     pub async fn wants_to_edit_again(&mut self) -> anyhow::Result<bool> {
-        let answer = self.ask(|prompter| prompter.accept("--yes", "Edit it again?")).await?;
+        let answer = self.ask(|prompter| prompter.accept("--yes", EDIT_IT_AGAIN)).await?;
         Ok(answer == Some(true))
     }
 

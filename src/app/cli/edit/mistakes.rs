@@ -14,7 +14,7 @@ use crate::cli::demo::RunningDemo;
 use crate::config::Config;
 use crate::config_path::ConfigPath;
 use crate::terminal::hints;
-use crate::terminal::output::{self, escaped};
+use crate::terminal::output::{self, Console, escaped};
 
 /// More warnings would push the list of changes far off the screen.
 const SHOWN_AT_MOST: usize = 10;
@@ -42,6 +42,14 @@ pub async fn print_warnings(
     };
     new.extend(comparison.iter().flat_map(|comparison| comparison.warnings(&after.marks)));
     check::sort_by_position(&mut new);
+
+    let mut console = Console::stdout(status.map_or_else(crate::now, |status| status.at));
+    if let Some(zone) = policy.zone() {
+        console = console.in_zone(zone.clone());
+    }
+    for warning in &mut new {
+        warning.message = console.localised(&warning.message);
+    }
 
     if !new.is_empty() {
         output::line("")?;
