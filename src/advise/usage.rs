@@ -435,7 +435,7 @@ mod tests {
 
     #[test]
     fn a_high_idle_level_is_found_in_short_evenings_with_uses_above_it() {
-        let evenings = format!("gggg####gggg{}", " ".repeat(36)).repeat(3);
+        let evenings = format!("ggggg##ggggg{}", " ".repeat(36)).repeat(3);
         assert_eq!(thresholds(&evenings), Some((27, 50)));
     }
 

@@ -66,7 +66,7 @@ pub struct AccessArgs {
     /// Where spot runs: a host, a guest's VMID, or outside
     #[arg(long, value_name = "HOST|VMID|outside")]
     pub here: Option<String>,
-    /// Send magic packets only to this address; for simulated clusters
+    /// Send wake-up packets only to this address; for simulated clusters
     #[arg(long, value_name = "ADDR")]
     pub wake_only: Option<String>,
     /// With `check`, spot powers hosts off only while this machine's clock is synchronised; `trust`

@@ -108,7 +108,7 @@ fn a_block_during_a_reboot_does_not_call_the_host_off() {
 
 #[test]
 fn a_cause_that_lasts_is_logged_once() {
-    let causes = lines("a-late-film-keeps-the-voter-on", "host3 is on: spot waits for a guest");
+    let causes = lines("a-late-film-keeps-the-voter-on", "host3 is on: guest");
     assert_eq!(causes.len(), 1, "{causes:?}");
 }
 
