@@ -36,7 +36,7 @@ impl ExpectedHosts {
                 let after_reboot = after_planned_reboot(facts, here, host)
                     .or_else(|| after_possible_reboot(facts, host));
                 let after_cut =
-                    after_power_cut(facts, host).or_else(|| after_possible_power_cut(facts, host));
+                    after_power_cut(facts, host).max(after_possible_power_cut(facts, host));
                 Some((host.clone(), after_cut.max(after_reboot)?))
             })
             .filter(|(_, by)| facts.now < *by)
