@@ -256,7 +256,10 @@ impl<'a> Run<'a> {
         let is_unknown = !was_off
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
-        let is_open = !has_begun && (job.repeats || is_unknown);
+        // After a reboot, the host's own list of tasks shows what has become of the run.
+        let is_rebooting =
+            !was_off && ctx.shut_down_manually(host).is_some() && ctx.may_be_rebooting(host);
+        let is_open = is_rebooting || (!has_begun && (job.repeats || is_unknown));
         // A backup goes on through a break in the network.
         let may_go_on = has_begun && record.is_out_of_reach();
         let wait = if may_go_on { NETWORK_BREAK_AT_MOST } else { ALL_BEGUN_WITHIN };
