@@ -79,6 +79,8 @@ impl Monitors {
             if matches!(event, Event::Cut(_)) {
                 history.woken_since = None;
                 history.sent_off_since = None;
+                // No turn may follow before the next cut, if the service has lost power too.
+                history.was_up = false;
             }
         }
     }
