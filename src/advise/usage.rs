@@ -134,7 +134,7 @@ impl GuestUse {
 
     /// The thresholds that tell its use from its idling, if its history shows both.
     pub fn thresholds(&self) -> Option<UseThresholds> {
-        self.idle.thresholds().ok().filter(|_| self.is_used_at_times())
+        if self.is_used_at_times() { self.idle.thresholds().ok() } else { None }
     }
 
     /// How far its history reaches back.

@@ -198,14 +198,14 @@ impl ClusterComparison {
         // An error rests only on names that PVE shows now.
         let circle = ctx.dependencies.circle_of(user.vmid);
         let unknown = ctx.dependencies.unknown_needs().get(&user.vmid);
-        let (topic, is_certain) = match unknown.filter(|_| circle.is_empty()) {
-            Some(unknown) => {
+        let (topic, is_certain) = match unknown {
+            Some(unknown) if circle.is_empty() => {
                 let rule = ctx.policy.guest_rules()[rule_index].matches.clone();
                 let all_are_named = view.seen.guests.values().all(|guest| guest.name.is_some());
                 let topic = Topic::UnknownNeed(rule, unknown.needed.clone());
                 (topic, all_are_named && view.named_by_service.is_empty())
             }
-            None => {
+            Some(_) | None => {
                 let is_certain = circle.is_disjoint(&view.named_by_service);
                 (Topic::NeedsCircle(circle), is_certain)
             }

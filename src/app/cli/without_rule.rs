@@ -11,9 +11,10 @@ const NO_RULE: &str = "No guest rule of the policy matches it.";
 pub fn explain(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = vec![NO_RULE.to_owned()];
     // The forecast for a guest that cannot migrate says both, and why.
-    let has_forecast = status.forecasts.iter().any(|forecast| forecast.guest == guest.vmid);
-    let host = status.hosts.iter().find(|host| host.name == guest.host);
-    let Some(host) = host.filter(|_| !has_forecast) else { return lines };
+    if status.forecasts.iter().any(|forecast| forecast.guest == guest.vmid) {
+        return lines;
+    }
+    let Some(host) = status.hosts.iter().find(|host| host.name == guest.host) else { return lines };
 
     let name = escaped(host.name.as_str());
     if host.always_on() {

@@ -333,7 +333,9 @@ pub(super) fn why_briefly(
     problems: &[&Problem],
 ) -> String {
     let first = host.relevant_reasons().next();
-    if let Some(drain) = first.filter(|_| host.is_off_until_undrained()) {
+    if host.is_off_until_undrained()
+        && let Some(drain) = first
+    {
         return format!("{}; {}", reason(console, host, drain), off_until_undrained(host));
     }
 
@@ -444,9 +446,9 @@ fn is_instruction(reason: &ReasonView) -> bool {
 /// The instructions for a host that last until a person ends them, or that make it skip a window
 /// which has just opened or is about to. The row of a host that is off for its drain has the command.
 pub(super) fn instructions_to_end(host: &HostView) -> impl Iterator<Item = &ReasonView> {
-    host.reasons
+    let reasons = if host.is_off_until_undrained() { &[] } else { host.reasons.as_slice() };
+    reasons
         .iter()
-        .filter(|_| !host.is_off_until_undrained())
         .filter(|reason| is_instruction(reason) && !host.is_overruled(reason))
         .filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
 }
