@@ -283,7 +283,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     let home = home_options(args);
     let first = match args.page {
         Some(_) => (format!("demo{home} --seed 7"), "the same day with random faults"),
-        None => (format!("demo{home} --page 127.0.0.1:8010"), "the same home in the web UI"),
+        None => (format!("demo{home} --page 127.0.0.1:8010"), "the same cluster in the web UI"),
     };
     let commands = [
         first,
