@@ -75,6 +75,11 @@ pub const ROWS: &[Row] = &[
     ("startall", "PVE is still starting guests on {host}", ""),
     ("starting", "{host} is still starting", ""),
     ("storage_inactive", "storage {name} is not active on {target}", ""),
+    (
+        "storage_inactive/server",
+        "storage {name} is not active on {target}, because {server} is not on",
+        "",
+    ),
     ("without_mounts", "guest {guest} will lack {mounts} if that path does not exist on {to}", ""),
     (
         "remedy/stuck_on_voter",

@@ -113,6 +113,11 @@ impl HostState {
         self.code() == StateCode::On
     }
 
+    /// Whether it does not serve, and its state is not just unknown.
+    pub fn is_known_not_to_serve(self) -> bool {
+        self != HostState::Unknown && !self.serves()
+    }
+
     /// Whether it is coming up or going down at this moment.
     pub fn in_transition(self) -> bool {
         self.code().is_in_transition()

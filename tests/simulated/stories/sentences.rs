@@ -153,6 +153,11 @@ const CASES: &[Case] = &[
         says: &["host2 has 1 vote, but is frozen", "switch host3 on, or spot unfreeze host3"],
         never_says: &["spot wakes it again", "spot tries to wake", "cannot wake any host"],
     },
+    Case {
+        story: "a-storage-wakes-a-host-under-repair",
+        says: &["tank is not active on host2, because host3 is not on", "spot why host3"],
+        never_says: &["start guest 121 yourself"],
+    },
 ];
 
 pub fn trials() -> Vec<Trial> {

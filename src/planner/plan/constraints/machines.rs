@@ -9,7 +9,6 @@ use super::needed::{holds_disks, serves_disks};
 use super::needs::is_running;
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::plan::state::HostState;
 use crate::reasons::backup_resume::jobs_of;
 use crate::reasons::storage::{served, served_by_guest, servers};
 use crate::reasons::{Blocked, DesiredState, GuestPhase, PlanResult, Urgency, blocked, outage};
@@ -81,9 +80,7 @@ pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredSt
 pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a str> {
     let needed = &ctx.seen.guest_facts(guest)?.needed;
     let is_asleep = |machine: &HostName| {
-        let state = ctx.state(machine);
-        (state != HostState::Unknown && !state.serves())
-            || ctx.ledger.host(machine).prepares_sleep()
+        ctx.state(machine).is_known_not_to_serve() || ctx.ledger.host(machine).prepares_sleep()
     };
 
     ctx.policy

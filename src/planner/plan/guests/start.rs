@@ -27,6 +27,7 @@ use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::plan::state::is_outside;
+use crate::reasons::storage::served;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, ReasonSource,
     backup_resume, lease, outage, timed,
@@ -529,6 +530,22 @@ fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) ->
         .find(|name| facts.needed.contains(*name))
 }
 
+/// The block of a guest whose storage is inactive. It names the storage's server if that is not on.
+fn waits_for_storage(ctx: &PlanContext<'_>, guest: Guest<'_>, name: &str) -> Blocked {
+    let target = &guest.host;
+    let absent_server = ctx.policy.hosts().keys().find(|server| {
+        ctx.state(server).is_known_not_to_serve()
+            && served(ctx, server).any(|storage| storage.name == name)
+    });
+
+    let Some(server) = absent_server else {
+        let why = phrase!(CAUSES, "storage_inactive", name, target);
+        return guest_waits_block(guest.vmid, target, why);
+    };
+    let why = phrase!(CAUSES, "storage_inactive/server", name, target, server);
+    guest_waits_block(guest.vmid, target, why).remedy(text!(CAUSES, "remedy/why", host = server))
+}
+
 fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     let vmid = guest.vmid;
     let host = &guest.host;
@@ -547,13 +564,8 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
     let asleep = machines::storage_asleep(ctx, vmid);
-    if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
-        return guest_waits_block(
-            vmid,
-            host,
-            phrase!(CAUSES, "storage_inactive", name, target = host),
-        )
-        .temporary();
+    if let Some(storage) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
+        return waits_for_storage(ctx, guest, storage).temporary();
     }
 
     // A hibernated guest is locked too, and its start resumes it.
