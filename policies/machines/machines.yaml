@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 #
-# A home with a backup server and a NAS beside the cluster, both off most of the day.
+# A setup with a backup server and a NAS beside the cluster, both off most of the day.
 #
 #   mini     low power, always on: router, spot itself
 #   office   on in the office hours; the disks of its VM are on the NAS

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Two hosts and a QDevice: the safer set-up for a small home.
+# Two hosts and a QDevice: the safer set-up for a small cluster.
 #
 #   nuc      low power, always on: home automation, web, spot itself     1 vote
 #   vault    the backup server, off unless it is needed     1 vote
 #   a QDevice on a Raspberry Pi that is always on                        1 vote
 #
 # Two votes of three are a majority: the nuc and the Raspberry Pi, and vault may sleep. Unlike the
-# home with uneven votes, no single machine is quorate alone, and the cluster survives the loss of any one.
+# cluster with uneven votes, no single machine is quorate alone, and the cluster survives the loss of any one.
 # Do not run the QDevice's server on the two hosts or in their guests: it would go down with them, and
 # spot would not count its vote.
 #

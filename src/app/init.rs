@@ -553,8 +553,8 @@ fn ask_wake_only(
 
     let question = Prompt {
         flag: "--wake-only",
-        text: "This cluster is a simulated one (on loopback). Where does it receive magic packets \
-               (ADDRESS:PORT), or none",
+        text: "This cluster is a simulated one (on loopback). Where does it receive wake-up \
+               packets (ADDRESS:PORT), or none",
         given: args.wake_only.as_deref(),
         proposal: None,
     };

@@ -527,7 +527,7 @@ fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) ->
             format!("NIC {card} of {host} has no link, so the test will probably fail")
         }
         WolState::Unshown | WolState::Unsupported => format!(
-            "NIC {card} of {host} does not support magic packets, so the test will probably fail"
+            "NIC {card} of {host} does not support Wake-on-LAN, so the test will probably fail"
         ),
         WolState::Armed | WolState::Unknown => return None,
     };

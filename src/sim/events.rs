@@ -323,7 +323,7 @@ impl World {
             Subject::Host(host) => (host.to_string(), self.hosts[host].mac),
         };
         if let Some(mac) = mac {
-            self.log_event(&who, "a magic packet for it was sent");
+            self.log_event(&who, "a wake-up packet for it was sent");
             self.woken_macs.push(mac);
             self.magic_packet(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
         }

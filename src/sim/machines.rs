@@ -406,7 +406,7 @@ impl World {
                 machine.packets_to_lose -= 1;
             } else if machine.phase == Phase::Off && self.has_power(&name) {
                 self.tally.wakes += 1;
-                self.switch_on(&name, "a magic packet");
+                self.switch_on(&name, "a wake-up packet");
                 woken.push(name);
             }
         }

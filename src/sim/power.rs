@@ -386,13 +386,13 @@ impl World {
 
             if host.packets_to_lose > 0 {
                 host.packets_to_lose -= 1;
-                self.log_event(name.as_str(), "a magic packet was lost on its way");
+                self.log_event(name.as_str(), "a wake-up packet was lost on its way");
             } else if host.phase == Phase::Off
                 && matches!(host.wol, CardSetting::Disarmed | CardSetting::Unsupported)
             {
-                self.log_event(name.as_str(), "its network card ignored a magic packet");
+                self.log_event(name.as_str(), "its network card ignored a wake-up packet");
             } else if host.phase == Phase::Off && host.mains {
-                self.log_event(name.as_str(), "firmware got the magic packet");
+                self.log_event(name.as_str(), "firmware got the wake-up packet");
                 self.tally.wakes += 1;
                 self.power_on(&name);
                 woken.push(name);

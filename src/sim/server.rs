@@ -116,7 +116,7 @@ pub async fn serve<C: SimClock>(
 
     let udp = UdpSocket::bind(magic)
         .await
-        .map_err(|error| format!("cannot listen for magic packets at {magic}: {error}"))?;
+        .map_err(|error| format!("cannot listen for wake-up packets at {magic}: {error}"))?;
     let magic = udp.local_addr().map_err(|error| error.to_string())?;
 
     let mut server = RunningServer {

@@ -355,7 +355,7 @@ fn a_person_answers_at_a_terminal() {
         ),
         ("host3 for Wake-on-LAN (it is off, and", "a8:a1:59:00:00:03"),
         ("whenever it is outside its schedule", "n"),
-        ("Where does it receive magic packets", &home.cluster.wake_address()),
+        ("Where does it receive wake-up packets", &home.cluster.wake_address()),
         ("what that would save? [y/N]", "y"),
         ("Enter saves this as", "1"),
         ("Which hours should host2 have? … arrow keys", ""),

@@ -296,7 +296,7 @@ fn card_fault(
             ),
         ),
         WolState::Unshown | WolState::Unsupported => (
-            format!("NIC {card} of {name} does not support magic packets, according to its driver"),
+            format!("NIC {card} of {name} does not support Wake-on-LAN, according to its driver"),
             use_better_card(name, &report.better_cards(&reported.macs)).unwrap_or_else(|| {
                 "turn on Wake-on-LAN in the firmware; or use another NIC, a BMC or a smart plug"
                     .to_owned()

@@ -354,7 +354,7 @@ fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
     )?;
 
     for (name, help, count) in [
-        ("magic_packets", "Magic packets sent", tally.packets),
+        ("magic_packets", "Wake-up packets sent", tally.packets),
         ("guests_moved", "Guests moved from one host to another", tally.guests_moved),
         (
             "guests_moved_bytes",

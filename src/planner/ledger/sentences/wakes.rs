@@ -77,7 +77,7 @@ pub(super) fn card_seen(host: &HostName, card: &str, wol: WolState) -> String {
         }
         WolState::Unplugged => format!("NIC {card} of {host} has no link"),
         WolState::Unshown | WolState::Unsupported => {
-            format!("NIC {card} of {host} does not support magic packets")
+            format!("NIC {card} of {host} does not support Wake-on-LAN")
         }
         WolState::Unknown => {
             format!("NIC {card} of {host} has the MAC address of its policy")
