@@ -7,7 +7,8 @@ const INTRODUCTION: &str = "# Problem codes
 
 This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
 [`accept`](policy.md#accepted-problems) silences one. Each is shown with its main message, whose capitals stand for names and causes.
-A problem is reported once it has lasted for its delay. Where that depends on the case, [Problems](problems.md) has it.
+A problem is reported once it has lasted for its delay. [Problems](problems.md) has the delays of those with conditions of
+their own. For a host that is on and should be off, a longer delay is cut to 6 hours, except that of `unwatched`.
 `spot status` and the notification show the remedy for your case.
 ";
 
