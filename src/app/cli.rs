@@ -385,7 +385,8 @@ pub struct DemoArgs {
     /// Simulate the cluster and the policies of this support bundle
     #[arg(long, value_name = "FILE", conflicts_with_all = ["policies", "world"])]
     pub bundle: Option<PathBuf>,
-    /// Simulate this cluster instead of the built-in one
+    /// Simulate this cluster instead of the built-in one. A simulated user still switches hosts on
+    /// and off; with --story, only your own events happen
     #[arg(long, value_name = "FILE")]
     pub world: Option<PathBuf>,
     /// Number of days to simulate. The default is one, or 30 with --page
