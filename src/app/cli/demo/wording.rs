@@ -13,11 +13,18 @@ pub struct Wording {
     reasons_to_sleep: BTreeMap<HostName, String>,
     /// The guests for which a line has explained that they stop with their host.
     explained: BTreeSet<Vmid>,
+    /// The blocks that the latest entries have lifted. The demo skips polls, so a block can be lifted
+    /// for the moment in which its old answers are read again.
+    just_lifted: BTreeSet<String>,
 }
 
 impl Wording {
     /// The sentence for the next entry; `None` if it needs no line.
     pub fn sentence(&mut self, entry: &Entry) -> Option<String> {
+        if self.restores_block(entry) {
+            return None;
+        }
+
         match entry {
             Entry::Begun { purpose: Move::Drain(_), .. } => None,
             Entry::Begun { purpose: Move::PowerOff(host), because, .. } => {
@@ -64,5 +71,53 @@ impl Wording {
             Entry::SleepPostponed { is_in_use: false, .. } => None,
             _ => Some(entry.to_string()),
         }
+    }
+
+    /// Whether `entry` only brings back a block that has just been lifted.
+    fn restores_block(&mut self, entry: &Entry) -> bool {
+        match entry {
+            Entry::BlockLifted { sentence, .. } => {
+                self.just_lifted.insert(sentence.clone());
+                false
+            }
+            Entry::Blocked { sentence, .. } => self.just_lifted.remove(sentence),
+            _ => {
+                self.just_lifted.clear();
+                false
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_messages::BlockCode;
+
+    use super::*;
+
+    #[test]
+    fn a_wait_is_printed_again_only_if_something_happened_in_between() {
+        let (code, host) = (BlockCode::GuestNeeded, Some(HostName::from("host2")));
+        let sentence = "guest 110 keeps host2 on".to_owned();
+        let blocked = Entry::Blocked {
+            code: code.clone(),
+            host: host.clone(),
+            guest: None,
+            sentence: sentence.clone(),
+            for_seconds: None,
+        };
+        let lifted = Entry::BlockLifted { code, host, guest: None, sentence };
+        let other = Entry::HostReady { host: "host3".into(), boot_seconds: None };
+        let mut wording = Wording::default();
+        let mut prints_wait_after = |entries: &[&Entry]| {
+            for entry in entries {
+                wording.sentence(entry);
+            }
+            wording.sentence(&blocked).is_some()
+        };
+
+        assert!(prints_wait_after(&[]));
+        assert!(!prints_wait_after(&[&lifted]));
+        assert!(prints_wait_after(&[&lifted, &other]));
     }
 }
