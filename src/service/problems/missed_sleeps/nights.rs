@@ -162,12 +162,7 @@ impl HostNights {
                 }
             }
             Demand::Asleep => self.fall_asleep(turn.now),
-            // That sleep was not missed, but it does not show that the host would sleep by itself.
-            Demand::SentOff => {
-                if self.night.take().is_some_and(|night| night.stage == Stage::Open) {
-                    self.missed.clear();
-                }
-            }
+            Demand::SentOff => self.note_sent_off(),
             Demand::Unjudged => self.forget_present_night(),
         }
 
@@ -269,6 +264,15 @@ impl HostNights {
         self.missed.push(costs);
         self.missed.drain(..self.missed.len().saturating_sub(MISSED_IN_A_ROW));
         self.last_missed = Some(turn.now);
+    }
+
+    /// Being switched off does not show that the host would sleep by itself. It ends a row if this
+    /// sleep was not missed, or if the owner has been warned and may have removed the cause.
+    fn note_sent_off(&mut self) {
+        let is_on_time = self.night.take().is_some_and(|night| night.stage == Stage::Open);
+        if is_on_time || self.missed.len() >= MISSED_IN_A_ROW {
+            self.missed.clear();
+        }
     }
 
     fn fall_asleep(&mut self, now: Timestamp) {
