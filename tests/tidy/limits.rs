@@ -1,4 +1,4 @@
-//! The figures of `docs/reference/limits.md` are those of the constants that set them.
+//! The limits and delays in the reference are those of the constants that set them.
 
 use std::fs;
 
@@ -15,8 +15,6 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("power-offs that are cancelled", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
-    ("a running backup", "service/problems/symptoms", "WORK_LASTS_AT_MOST"),
-    ("a `busy_while` check, or", "service/problems/symptoms", "POSSIBLE_USE_LASTS"),
     ("a test wake", "planner/reasons/ways", "TEST_WAKE_TIMEOUT"),
     ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),
     ("a guest on a lost host", "planner/plan/constraints/out_of_reach", "NETWORK_BREAK_AT_MOST"),
@@ -53,6 +51,12 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("sums of energy", "planner/ledger/energy", "MONTHS"),
 ];
 
+/// The same for the delays of warnings.
+const DELAYS: &[(&str, &str, &str)] = &[
+    ("`backup_stuck`", "service/problems/symptoms", "WORK_LASTS_AT_MOST"),
+    ("`stays_on`", "service/problems/symptoms", "POSSIBLE_USE_LASTS"),
+];
+
 /// The value of a constant as the manual writes it: `50`, `10 minutes`.
 fn in_words(code: &str, name: &str) -> Option<String> {
     let (_, declaration) = code.split_once(&format!("const {name}:"))?;
@@ -71,22 +75,31 @@ fn in_words(code: &str, name: &str) -> Option<String> {
 
 #[test]
 fn the_page_of_limits_has_the_values_of_the_constants() {
-    let page =
-        fs::read_to_string(root().join("docs/reference/limits.md")).expect("the page exists");
+    assert_has_values("docs/reference/limits.md", 2, LIMITS);
+}
+
+#[test]
+fn the_page_of_problems_has_the_values_of_the_constants() {
+    assert_has_values("docs/reference/problems.md", 3, DELAYS);
+}
+
+/// The columns of the table are counted from 1.
+fn assert_has_values(path: &str, column: usize, rows: &[(&str, &str, &str)]) {
+    let page = fs::read_to_string(root().join(path)).expect("the page exists");
 
     let mut broken = Vec::new();
-    for (beginning, file, name) in LIMITS {
+    for (beginning, file, name) in rows {
         let code = fs::read_to_string(root().join(format!("src/{file}.rs"))).expect(file);
         let value = in_words(&code, name).expect(name);
         let limit = page
             .lines()
             .find(|row| row.starts_with(&format!("| {beginning}")))
-            .and_then(|row| row.split('|').nth(2))
+            .and_then(|row| row.split('|').nth(column))
             .expect(beginning);
         if !limit.replace([',', ';'], " ").contains(&format!(" {value} ")) {
             broken.push(format!("src/{file}.rs: {name} is {value}, but the page says:{limit}"));
         }
     }
 
-    assert_none(broken, "a changed limit is changed in docs/reference/limits.md too");
+    assert_none(broken, &format!("a changed constant is changed in {path} too"));
 }
