@@ -251,7 +251,8 @@ fn is_left_to_user(host: &HostView, block: &BlockView) -> bool {
     host.may_be_in_use_unnoticed && matches!(block.code, BlockCode::Unwatched | BlockCode::NoOff)
 }
 
-/// Whether `block` is the mount of a storage that a guest uses, and so no obstacle of its own.
+/// Whether `block` is a mount while `host` waits for a guest that uses one of its storages. A block
+/// does not name its storage, so another mount counts as an obstacle only once that wait is over.
 fn is_mount_in_use(host: &HostView, block: &BlockView) -> bool {
     block.code == BlockCode::StorageMounted
         && host.holds.iter().any(|other| other.code == BlockCode::ServesGuests)

@@ -266,8 +266,9 @@ impl HostNights {
         self.last_missed = Some(turn.now);
     }
 
-    /// Being switched off does not show that the host would sleep by itself. It ends a row if this
-    /// sleep was not missed, or if the owner has been warned and may have removed the cause.
+    /// A command or signal has switched the host off, which does not show that it would sleep by
+    /// itself. The count of missed sleeps starts again if this sleep was not missed, or if the count
+    /// has already led to a warning, whose cause the owner may have removed.
     fn note_sent_off(&mut self) {
         let is_on_time = self.night.take().is_some_and(|night| night.stage == Stage::Open);
         if is_on_time || self.missed.len() >= MISSED_IN_A_ROW {
