@@ -6,7 +6,7 @@ use spot_model::{HostName, Vmid};
 use spot_planner::facts::input::storage_servers::{
     Certainty, Server, StorageServer, StorageServers,
 };
-use spot_planner::reasons::storage::MOUNTED;
+use spot_planner::facts::storages::served::MOUNTED;
 use spot_policy::Serves;
 
 use super::answers::{Answers, ChoiceKind};

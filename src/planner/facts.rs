@@ -10,6 +10,7 @@
 //! | [`priority`] | pauses and outages, and what takes priority over what |
 //! | [`hosts`] | what a host costs, and whether it can be woken |
 //! | [`guests`] | what ties a guest to its host |
+//! | [`storages`] | who depends on the server of a storage |
 //! | [`leases`] | which requests are in force |
 //! | [`usage`] | whether a guest is in use, and how long `spot` waits for it |
 //! | [`windows`] | the hours of guests, and the cheapest hours of a window |
@@ -24,6 +25,7 @@ pub mod hosts;
 pub mod input;
 pub mod leases;
 pub mod priority;
+pub mod storages;
 pub mod usage;
 pub mod windows;
 

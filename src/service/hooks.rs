@@ -8,9 +8,9 @@ use jiff::Timestamp;
 use spot_gate::Ruling;
 use spot_model::{HookPoint, HostName, Mode, Observation, Question};
 use spot_planner::facts::blocked;
+use spot_planner::facts::storages::served::are_mounts_disabled;
 use spot_planner::ledger::{DeclinedPowerOff, Entry, Ledger};
 use spot_planner::plan::Plan;
-use spot_planner::reasons::storage::are_mounts_disabled;
 use spot_policy::Policy;
 
 /// Makes the hooks of `after_on` due for the hosts that `news` report as ready. In a dry run that

@@ -17,6 +17,7 @@ use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
 use spot_planner::facts::input::storage_servers::Server;
+use spot_planner::facts::storages::served::served_by_guest;
 use spot_planner::facts::{Facts, Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
@@ -25,7 +26,6 @@ use spot_planner::plan::{
     ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal, voters_without_journal,
     voters_without_report,
 };
-use spot_planner::reasons::storage::served_by_guest;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, Severity, SourceMarks};
 use spot_policy::votes::{Votes, never_off};

@@ -10,10 +10,10 @@ use super::needed::{holds_disks, serves_disks};
 use super::needs::is_running;
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::priority::outage;
+use crate::facts::storages::served::{may_switch_storages, served, served_by_guest, servers};
 use crate::facts::{Blocked, GuestPhase, PlanResult, blocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::storage::{may_switch_storages, served, served_by_guest, servers};
 use crate::reasons::{DesiredState, Urgency};
 
 /// How often the configuration of a guest is read that may need a storage whose server sleeps.

@@ -22,10 +22,10 @@ use super::mounts::{restrict_to_users, step_before_unmount};
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
 use crate::facts::guests::undeclared::UndeclaredStorages;
+use crate::facts::storages::served::{is_mounted, served_by_guest};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;
-use crate::reasons::storage::{is_mounted, served_by_guest};
 
 /// Why a guest is to be interrupted.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -15,12 +15,12 @@ use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
+use crate::facts::storages::served::served_by_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
-use crate::reasons::storage::served_by_guest;
 
 /// The owner is told of a needed guest that is not ready this long after its start.
 const READY_TIMEOUT: Duration = Duration::from_mins(10);

@@ -18,6 +18,7 @@ use super::stopping::startup_order;
 use super::undo::{is_stopped_by_failed_move, target_after_failed_move};
 use crate::facts::backups::backup_resume;
 use crate::facts::priority::outage;
+use crate::facts::storages::served::served;
 use crate::facts::windows::timed;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, leases};
 use crate::ledger::{
@@ -31,7 +32,6 @@ use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::plan::state::is_outside;
-use crate::reasons::storage::served;
 use crate::reasons::{DesiredState, GuestScope, Reason, ReasonSource};
 
 /// The longest `startup: up=` delay that is taken into account.

@@ -24,6 +24,7 @@ use crate::facts::leases::requests;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
+use crate::facts::storages::served::servers;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, ExpectedWake, HookRecord, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
@@ -32,7 +33,6 @@ use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::ReasonSource;
 use crate::reasons::schedule::{hook_time, is_remainder_too_short};
-use crate::reasons::storage::servers;
 
 /// For this long after a storage server has come up, its boot and its hooks count as at least as
 /// long as if they had never been measured.

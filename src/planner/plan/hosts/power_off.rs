@@ -29,6 +29,7 @@ use crate::facts::guests::hook_scripts;
 use crate::facts::guests::undeclared::UndeclaredStorages;
 use crate::facts::hosts::wake_card;
 use crate::facts::priority::outage;
+use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::{ALL_CLEAR_VALID_FOR, has_pending_hook};
@@ -45,7 +46,6 @@ use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::DesiredState;
 use crate::reasons::schedule::{end_of_min_on, kept_off};
-use crate::reasons::storage::{ServedStorage, served};
 
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
 const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);

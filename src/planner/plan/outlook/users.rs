@@ -6,12 +6,13 @@ use crate::facts::Guest;
 use crate::facts::guests::undeclared::{UndeclaredStorages, runs_with_its_host};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
+use crate::facts::storages::served::{keeps_server_on, lasting_mount, served};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{
     cannot_migrate, declared_need, kept_for_others, only_always_on,
 };
-use crate::reasons::storage::{keeps_server_on, lasting_mount, needed_since, served};
+use crate::reasons::storage::needed_since;
 
 /// What a host that is on does to its server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

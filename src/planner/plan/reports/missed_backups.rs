@@ -24,6 +24,7 @@ use crate::facts::backups::backup_needs::servers_for;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::paused;
+use crate::facts::storages::served::{awaits_hook, served};
 use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
@@ -32,7 +33,6 @@ use crate::plan::context::PlanContext;
 use crate::plan::outlook::StaySource;
 use crate::plan::outlook::VoteOutlook;
 use crate::reasons::schedule::time_off::is_not_ready;
-use crate::reasons::storage::{awaits_hook, served};
 
 /// PVE's scheduler has begun a job this long after it was due.
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);

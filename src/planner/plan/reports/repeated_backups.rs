@@ -14,10 +14,10 @@ use super::backup_hosts::{
     is_on_at, servers_of, sleeps_with_host, sleeps_with_storage, undeclared_server_of,
 };
 use super::quiet_hours::first_opening;
+use crate::facts::storages::served::servers;
 use crate::facts::{Blocked, Guest};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
-use crate::reasons::storage;
 
 /// The next boot of a host is looked for this far ahead, which includes every weekly window.
 const LOOKS_AHEAD: Duration = Duration::from_hours(8 * 24);
@@ -56,7 +56,7 @@ pub(super) fn server_off_at_boot(
         .filter(|server| *server != host && !ctx.is_always_on(server))
         .filter(|server| sleeps_with_storage(ctx, server, job) || is_known_to_serve(server))
         // A machine that serves the guests of `host` is woken before it.
-        .filter(|server| !storage::servers(ctx, host).any(|first| first == *server))
+        .filter(|server| !servers(ctx, host).any(|first| first == *server))
         .peekable();
     let mut guests =
         servers_of(ctx, name).chain(undeclared).filter(|server| server.has_schedule()).peekable();

@@ -8,6 +8,7 @@ use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not
 use crate::facts::Guest;
 use crate::facts::guests::undeclared;
 use crate::facts::hosts::cost::{saves_enough, weighted};
+use crate::facts::storages::served::keeps_server_on;
 use crate::facts::usage::activity::use_state;
 use crate::facts::usage::load::UseState;
 use crate::plan::context::PlanContext;
@@ -17,7 +18,6 @@ use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
 use crate::plan::placement::postponement::{SleepWatches, defers_replacement};
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
-use crate::reasons::storage::keeps_server_on;
 
 pub struct VoterChoice<'a> {
     /// The voters from now on. All of them are ready.

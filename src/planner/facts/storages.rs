@@ -1,0 +1,3 @@
+//! Which hosts and guests depend on the server of a storage.
+
+pub mod served;
