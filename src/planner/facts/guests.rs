@@ -7,4 +7,3 @@ pub mod own_rule;
 pub mod pci_mappings;
 pub mod pve_settings;
 pub mod state_storage;
-pub mod undeclared;

@@ -1,3 +1,5 @@
 //! Which hosts and guests depend on the server of a storage.
 
+pub mod mounts;
 pub mod served;
+pub mod undeclared;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_messages::{Text, list, text};
 use spot_model::{Here, Vmid};
-use spot_planner::facts::guests::undeclared::UndeclaredStorages;
+use spot_planner::facts::storages::undeclared::UndeclaredStorages;
 use spot_planner::facts::usage::activity::use_state;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, RunOrigin};

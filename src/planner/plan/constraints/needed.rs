@@ -18,11 +18,11 @@ use super::inhibit::served::{
     judge_other_mounts, storage_user, storages_are_read, undeclared_user,
 };
 use super::inhibit::tasks::hosts_with_restore;
-use super::mounts::{restrict_to_users, step_before_unmount};
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
-use crate::facts::guests::undeclared::UndeclaredStorages;
+use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
 use crate::facts::storages::served::{is_mounted, served_by_guest};
+use crate::facts::storages::undeclared::UndeclaredStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use spot_model::Vmid;
 use spot_model::request::{Migration, Request};
 
-use crate::facts::guests::undeclared;
+use crate::facts::storages::undeclared;
 use crate::facts::{Blocker, Guest};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::needed::Interruption;

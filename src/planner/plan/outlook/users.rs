@@ -3,10 +3,10 @@
 use spot_model::{GuestKind, HostName};
 
 use crate::facts::Guest;
-use crate::facts::guests::undeclared::{UndeclaredStorages, runs_with_its_host};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
 use crate::facts::storages::served::{keeps_server_on, lasting_mount, served};
+use crate::facts::storages::undeclared::{UndeclaredStorages, runs_with_its_host};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{

@@ -10,9 +10,9 @@ use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
-use crate::facts::guests::undeclared;
 use crate::facts::input::dependencies::are_declared;
 use crate::facts::storages::served::{is_mounted, may_disable_storages, served_by_guest};
+use crate::facts::storages::undeclared;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::plan::constraints::migratable::may_ever_go;
 use crate::plan::constraints::needed::{NeedWording, disk_users, mounted_by, serves_disks};

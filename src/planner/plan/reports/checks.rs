@@ -13,10 +13,10 @@ use super::undeclared_storages::{self, undeclared_storages};
 use crate::facts::guests::pve_settings::startup_changes;
 use crate::facts::input::dependencies::are_declared;
 use crate::facts::input::identity::{guest_named, name_of};
+use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount, user_on};
 use crate::facts::storages::served::{awaits_hook, is_mounted, served_by_guest};
 use crate::facts::usage::activity::use_settings;
 use crate::facts::{Blocked, Facts, Guest, blocked};
-use crate::plan::constraints::mounts::{restrict_to_users, step_before_unmount, user_on};
 use crate::plan::context::PlanContext;
 
 /// How often a member's report is read while its votes are in disorder.

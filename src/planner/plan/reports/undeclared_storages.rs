@@ -14,9 +14,9 @@ use crate::facts::guests::pve_settings::restrict_storage;
 use crate::facts::input::storage_servers::{
     Certainty, Clue, Server, StorageServer, is_declared, is_declared_by, may_lie_on_iscsi,
 };
+use crate::facts::storages::mounts::step_before_unmount;
 use crate::facts::storages::served::{MOUNTED, may_switch_storages};
 use crate::facts::{Blocked, Facts, Guest, blocked};
-use crate::plan::constraints::mounts::step_before_unmount;
 use crate::plan::context::PlanContext;
 
 /// How often the configurations of guests are read to see who serves a storage, and who uses it.

@@ -13,8 +13,8 @@ use super::answers::{
 };
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
-use crate::facts::guests::undeclared::UndeclaredStorages;
 use crate::facts::storages::served::MOUNTED;
+use crate::facts::storages::undeclared::UndeclaredStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
