@@ -15,6 +15,7 @@
 //! | [`usage`] | whether a guest is in use, and how long `spot` waits for it |
 //! | [`windows`] | the hours of guests, and the cheapest hours of a window |
 //! | [`backups`] | what a backup needs |
+//! | `power_cycle` | how long a host takes to go off and to come back |
 //! | [`doors`] | connections and wake-up packets for guests |
 
 pub mod backups;
@@ -24,6 +25,7 @@ pub mod guests;
 pub mod hosts;
 pub mod input;
 pub mod leases;
+pub(crate) mod power_cycle;
 pub mod priority;
 pub mod storages;
 pub mod usage;

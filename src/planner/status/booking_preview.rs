@@ -14,13 +14,13 @@ use super::backup_runs::{later_runs, with_later_runs};
 use super::{Agenda, week};
 use crate::facts::input::foreign_backups::ForeignBackups;
 use crate::facts::leases::active_with_ends;
+use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Lease, OffBooking};
 use crate::plan::hosts::ahead::lead_times;
 use crate::plan::outlook::own_hours::without;
 use crate::plan::{Ending, Plan, VoteOutlook};
 use crate::reasons::lease;
-use crate::reasons::schedule::end_of_min_on;
 use crate::reasons::schedule::time_off::{
     delayed_window, end_of_whole_days, is_not_ready, last_midnight,
 };

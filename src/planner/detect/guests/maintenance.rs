@@ -12,9 +12,9 @@ use spot_model::{HostName, ObservedGuest, TaskKind, Vmid};
 
 use crate::detect::ChangeDetector;
 use crate::facts::Facts;
+use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::usage::activity::WATCHES_FOR;
 use crate::ledger::{Entry, GuestState, StopCause};
-use crate::reasons::schedule::end_of_min_on;
 use crate::reasons::{GuestScope, Reason, ReasonSource, desires};
 
 /// A guest that runs for longer was probably used, so its stop is final.

@@ -21,6 +21,7 @@ use super::wake::end_of_min_off;
 use crate::facts::backups::backup_needs;
 use crate::facts::guests::obstacle::may_restart;
 use crate::facts::leases::requests;
+use crate::facts::power_cycle::hook_time;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
@@ -32,7 +33,7 @@ use crate::plan::guests::pacing::{bandwidth, link, overhead};
 use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::ReasonSource;
-use crate::reasons::schedule::{hook_time, is_remainder_too_short};
+use crate::reasons::schedule::is_remainder_too_short;
 
 /// For this long after a storage server has come up, its boot and its hooks count as at least as
 /// long as if they had never been measured.

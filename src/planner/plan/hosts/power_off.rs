@@ -27,6 +27,7 @@ use super::refusal_facts::fingerprint;
 use super::undone::{may_drain_again, may_evict_again};
 use crate::facts::guests::hook_scripts;
 use crate::facts::hosts::wake_card;
+use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::priority::outage;
 use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::storages::undeclared::UndeclaredStorages;
@@ -45,7 +46,7 @@ use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::DesiredState;
-use crate::reasons::schedule::{end_of_min_on, kept_off};
+use crate::reasons::schedule::kept_off;
 
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
 const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);

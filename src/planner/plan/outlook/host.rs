@@ -17,6 +17,9 @@ use crate::facts::Guest;
 use crate::facts::backups::backup_needs;
 use crate::facts::hosts::wake_card;
 use crate::facts::leases::requests;
+use crate::facts::power_cycle::{
+    boot_time, end_of_min_on, has_unmeasured_hook, hook_time, shortest_sleep, sleep_before_backups,
+};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::{ActivePause, allows_staying_on, pause_against, pauses};
@@ -36,9 +39,6 @@ use crate::plan::placement::staying::stuck_after_its_start;
 use crate::plan::state::HostState;
 use crate::reasons::idle::{self, early_end};
 use crate::reasons::reason::wake_blocks::may_wake;
-use crate::reasons::schedule::{
-    boot_time, end_of_min_on, has_unmeasured_hook, hook_time, shortest_sleep, sleep_before_backups,
-};
 use crate::reasons::{DesiredState, Reason, ReasonSource};
 
 /// A use or a passing block is assumed to last for this long at most.

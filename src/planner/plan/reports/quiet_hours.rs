@@ -10,10 +10,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{Answer, BackupJob, HostName, Question, Tier};
 
+use crate::facts::power_cycle::shortest_sleep;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::own_hours::own_reasons;
 use crate::plan::outlook::{StaySource, VoteOutlook};
-use crate::reasons::schedule::shortest_sleep;
 use crate::reasons::schedule::time_off::is_not_ready;
 
 /// Windows that follow each other without a sleep are traced back this far.

@@ -10,8 +10,9 @@ use jiff::civil::Time;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::{BackupRun, BackupStage, HostName};
 
-use super::{boot_time, lead_of_servers};
+use super::lead_of_servers;
 use crate::facts::Facts;
+use crate::facts::power_cycle::boot_time;
 
 const DAY_SECONDS: i64 = 24 * 3_600;
 /// A window that is open at midnight belongs to the evening before if it closes by this time.
