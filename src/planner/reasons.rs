@@ -2,9 +2,11 @@
 //! none.
 //!
 //! [`reason`] defines a reason, and `desired` the result for one host. Every other module is one
-//! source of reasons. The plan adds those that depend on where guests fit. All reasons add up, and
-//! none overrides another. If the last reason of a host ends earlier than announced, the host stays
-//! on for another half hour, which is reported.
+//! source of reasons. Most are listed in `SOURCES`; `votes`, `idle` and `notice` are added after them.
+//! The plan adds those of `storage`, and those that depend on where guests fit.
+//!
+//! All reasons add up, and none overrides another. If the last reason of a host ends earlier than
+//! announced, the host stays on for another half hour, which is reported.
 
 pub(crate) mod booking;
 pub(crate) mod ceph;

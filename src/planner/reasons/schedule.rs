@@ -14,9 +14,7 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::facts::Facts;
 use crate::facts::backups::backup_needs;
 use crate::facts::power_cycle::{power_cycle_time, shortest_sleep, sleep_before_backups};
-use crate::facts::priority::order::Wish;
-use crate::facts::priority::outage;
-use crate::facts::priority::pause::{allows_staying_on, pause_against, paused};
+use crate::facts::priority::pause::{allows_staying_on, paused};
 use crate::facts::windows::timed;
 
 /// On a host that is on already, a backup server gets at least this long to start.
@@ -174,14 +172,4 @@ fn are_guests_interrupted(facts: &Facts<'_>, host: &HostName) -> bool {
     facts.ledger.stopped_for_power_off(host).is_some_and(|stopped| {
         facts.guests_on(host).filter_map(|guest| guest.record.runs()).all(|run| run.at <= stopped)
     })
-}
-
-/// Whether a person or a signal keeps `host` off against routine, such as making room for guests.
-pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    kept_off_against(facts, host, Wish::ROUTINE)
-}
-
-/// Whether a person or a signal keeps `host` off against a wish of its policy.
-pub(crate) fn kept_off_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
-    facts.pausing_signal(host).is_some() || pause_against(facts, host, wish).is_some()
 }

@@ -7,10 +7,9 @@
 //! cannot be read changes nothing, but the return of the power ends an outage.
 
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::kept_off_against;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
-use crate::facts::priority::pause::condition_counts_since;
+use crate::facts::priority::pause::{condition_counts_since, kept_off_against};
 use crate::facts::{Blocked, Facts, GuestPhase};
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -19,7 +19,7 @@ use super::schedule;
 use crate::facts::Facts;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
-use crate::facts::priority::pause::pause_against;
+use crate::facts::priority::pause::{kept_off, pause_against};
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
 use crate::ledger::{Entry, HostRecord, Presence};
 
@@ -79,7 +79,7 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
         return Vec::new();
     };
 
-    let stays_on = facts.ledger.host(host).member && !schedule::kept_off(facts, host);
+    let stays_on = facts.ledger.host(host).member && !kept_off(facts, host);
     let ahead = if stays_on { schedule::soon(facts, host, settings) } else { Duration::ZERO };
     let must_stay_off = facts.pausing_signal(host).is_some()
         || outage::keeps_off(facts, host)

@@ -19,10 +19,9 @@ use spot_policy::Rescue;
 
 use super::reason::wake_blocks::is_frozen_or_drained_against;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::kept_off;
 use crate::facts::hosts::cost::costs;
 use crate::facts::priority::order::Wish;
-use crate::facts::priority::pause::{pause_against, pauses};
+use crate::facts::priority::pause::{kept_off, pause_against, pauses};
 use crate::facts::{Facts, leases};
 use crate::ledger::{AttemptKind, CountQDevice, LeaveCause, SHORT_STAY};
 

@@ -108,6 +108,16 @@ pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<A
         .max_by_key(ActivePause::end)
 }
 
+/// Whether a person or a signal keeps `host` off against routine, such as making room for guests.
+pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
+    kept_off_against(facts, host, Wish::ROUTINE)
+}
+
+/// Whether a person or a signal keeps `host` off against a wish of its policy.
+pub(crate) fn kept_off_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
+    facts.pausing_signal(host).is_some() || pause_against(facts, host, wish).is_some()
+}
+
 /// A booking ranks like `spot down --for`. Unlike that command, it interrupts nobody. Like a
 /// window, it follows the estimated time while the clock is in doubt.
 fn booked(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {

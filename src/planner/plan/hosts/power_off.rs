@@ -29,6 +29,7 @@ use crate::facts::guests::hook_scripts;
 use crate::facts::hosts::wake_card;
 use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::priority::outage;
+use crate::facts::priority::pause::kept_off;
 use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::storages::undeclared::UndeclaredStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
@@ -46,7 +47,6 @@ use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::DesiredState;
-use crate::reasons::schedule::kept_off;
 
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
 const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);

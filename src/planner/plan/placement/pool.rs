@@ -30,11 +30,11 @@ pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
 use super::postponement::{self, SleepWatches};
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, blocked};
 use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::HostState;
-use crate::reasons::schedule::kept_off;
 use crate::reasons::{CarriedGuests, GuestScope, Reason, ReasonSource, storage};
 
 /// While hosts carry guests, they are chosen again at this interval …

@@ -7,6 +7,7 @@
 use spot_model::HostName;
 
 use crate::facts::hosts::wake_card;
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, Guest};
 use crate::plan::VoteOutlook;
 use crate::plan::constraints::rules::fallback_hosts;
@@ -15,7 +16,6 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::{block_for_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
 use crate::reasons::ReasonSource;
-use crate::reasons::schedule::kept_off;
 use crate::reasons::votes::votes_of;
 
 /// What would block the sleep of each such host that has no other reason to be on.

@@ -7,6 +7,7 @@ use spot_model::HostName;
 
 use super::otherwise::{may_stop, without_target};
 use super::{Departure, GuestEvacuation, leaves_stopped};
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocker, Guest, PlanResult};
 use crate::plan::constraints::affinity::{kept_together, partners_on_same_host};
 use crate::plan::constraints::load::Margin;
@@ -15,7 +16,6 @@ use crate::plan::placement::capacity::{
     Candidate, Placement, Reservations, first_cause, fit, is_any_guest_arriving, is_reported,
     is_room_uncertain, place_all,
 };
-use crate::reasons::schedule::kept_off;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PlacementGoal {

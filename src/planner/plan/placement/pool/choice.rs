@@ -16,6 +16,7 @@ use super::overflow::{is_helper, margin_without};
 use crate::facts::hosts::cost::{costs, saves_enough};
 use crate::facts::hosts::sender::is_long_unreachable;
 use crate::facts::hosts::wake_card::is_expected_to_wake;
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocker, Guest};
 use crate::ledger::{AttemptKind, SAVING_LASTS};
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors, no_stay_tag};
@@ -26,7 +27,7 @@ use crate::plan::placement::evacuation::{candidate_among, stays_because_of_ha};
 use crate::plan::placement::postponement::{SleepWatches, defers_replacement};
 use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::CarriedGuests;
-use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::schedule::openings;
 
 /// A block that has stood for this long is not expected to end soon.
 const LASTING_BLOCK: Duration = Duration::from_mins(30);

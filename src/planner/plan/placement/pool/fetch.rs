@@ -14,11 +14,11 @@ use crate::facts::guests::obstacle::migration_method;
 use crate::facts::leases::requests;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
+use crate::facts::priority::pause::kept_off_against;
 use crate::ledger::StopCause;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room, is_reported};
 use crate::plan::placement::evacuation::may_stop;
-use crate::reasons::schedule::kept_off_against;
 use crate::reasons::{GuestScope, Reason, ReasonSource};
 
 /// A host that was woken for a stopped guest stays on for it this long at most.

@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 use spot_policy::Policy;
 
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, blocked};
 use crate::ledger::{Entry, SAVING_LASTS};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
-use crate::reasons::schedule::kept_off;
 
 /// A host is woken to replace a more expensive one when that has been possible for this long.
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);

@@ -6,6 +6,7 @@ use spot_model::HostName;
 use spot_policy::WhenFull;
 
 use super::hysteresis::{PoolNeed, is_on_for_pool, may_start};
+use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocker, Guest};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::load::{Margin, all_are_full};
@@ -14,7 +15,6 @@ use crate::plan::placement::capacity::{Candidate, Reservations, demand, fit};
 use crate::plan::placement::evacuation::candidate_among;
 use crate::plan::placement::relief::may_move_to_helper;
 use crate::reasons::ReasonSource;
-use crate::reasons::schedule::kept_off;
 
 /// The limits for which `host` is woken, unless a person or a signal keeps it off.
 pub fn helper_rules<'a>(

@@ -11,11 +11,12 @@ use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
 use crate::detect::qdevice_witness;
 use crate::facts::hosts::cost::{costs, saves_enough};
 use crate::facts::hosts::sender::is_long_unreachable;
+use crate::facts::priority::pause::kept_off;
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::may_start;
 use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay};
-use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::schedule::openings;
 use crate::reasons::votes::{sent_off, votes_of};
 
 /// A handover is given the slowest boot, but no less than this …
