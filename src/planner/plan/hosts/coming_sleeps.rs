@@ -25,7 +25,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::awaited_guests;
 use crate::plan::placement::postponement::is_next_sleep_overridden;
-use crate::reasons::{DesiredState, Reason, desires};
+use crate::reasons::{DesiredState, Reason, ReasonSource, desires};
 
 /// The power-off after a use is announced this far ahead.
 pub const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
@@ -227,7 +227,8 @@ fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
     let (desired, ..) = desires(&facts_then, &ctx.ends);
 
     let is_scheduled = |reason: &Reason| {
-        reason.code == ReasonCode::Ahead || reason.source.properties().is_foreseeable
+        let is_booking = reason.source == ReasonSource::Use && reason.code == ReasonCode::Ahead;
+        is_booking || reason.source.properties().is_foreseeable
     };
     desired
         .into_iter()

@@ -109,7 +109,8 @@ fn undoes_drain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> boo
     is_still_away && !is_counted && !is_down_undone && !has_new_window
 }
 
-/// Whether a window, a signal, a command, a wake-up packet or a door is behind `reason`.
+/// Whether a window, a signal, a command, a wake-up packet or a door is behind `reason`. The
+/// codes stand for a booking, a door and a packet, which share their source with other uses.
 fn is_demand(reason: &Reason) -> bool {
     reason.source.properties().is_demand
         || matches!(reason.code, ReasonCode::Ahead | ReasonCode::Door | ReasonCode::Knock)

@@ -455,10 +455,8 @@ fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
     // ended if a test wake has timed out by `at`.
     let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + TEST_WAKE_TIMEOUT <= at);
     let ends_at_unknown_time = reason.for_backups()
-        || matches!(
-            reason.code,
-            ReasonCode::Storage | ReasonCode::NeededGuest | ReasonCode::NextVoter
-        );
+        || reason.source.properties().is_brief
+        || reason.code == ReasonCode::Storage;
     let has_ended = ends_at_unknown_time || (reason.code == ReasonCode::Rescue && test_lapses);
     !has_ended
 }

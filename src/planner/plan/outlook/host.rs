@@ -483,8 +483,8 @@ impl ForeseenStay {
                 latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
                 ..stay
             }
-        } else if has_no_time_limit(reason) {
-            ForeseenStay { latest_end: reason.until.unwrap_or(Timestamp::MAX), ..stay }
+        } else if reason.source.properties().follows_measurement && reason.until.is_none() {
+            ForeseenStay { latest_end: Timestamp::MAX, ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
             ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
         } else {
@@ -652,12 +652,6 @@ fn source_of(reason: &Reason) -> StaySource {
     } else {
         StaySource::Other
     }
-}
-
-/// Whether a reason goes on for as long as a signal or the load stays as it is.
-fn has_no_time_limit(reason: &Reason) -> bool {
-    reason.source == (ReasonSource::Signal { holds: true })
-        || (matches!(reason.source, ReasonSource::Pressure { .. }) && reason.until.is_none())
 }
 
 /// The rules of the guests on `host` that have windows of their own, and may not be stopped in them.
