@@ -52,7 +52,7 @@ pub enum Provider {
 }
 
 /// A [`Provider`] without its settings. The keys of `spot.yaml` and their reader match on it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray)]
 pub enum ProviderKind {
     Ntfy,
     Gotify,
@@ -61,8 +61,7 @@ pub enum ProviderKind {
 }
 
 impl ProviderKind {
-    pub const ALL: [ProviderKind; 4] =
-        [ProviderKind::Ntfy, ProviderKind::Gotify, ProviderKind::Webhook, ProviderKind::Mail];
+    pub const ALL: &[ProviderKind] = <ProviderKind as strum::VariantArray>::VARIANTS;
 
     /// Its key in `spot.yaml`, and its name in logs and metrics.
     pub const fn name(self) -> &'static str {

@@ -35,11 +35,12 @@ impl ConfigReader<'_> {
     fn channels(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
         let entries = self.entries(at, &keys::NOTICE)?;
         let named: Vec<_> = ProviderKind::ALL
-            .into_iter()
+            .iter()
+            .copied()
             .filter(|kind| entries.contains_key(kind.name()))
             .collect();
         let [kind] = named[..] else {
-            let names = list(ProviderKind::ALL.map(|kind| format!("`{}`", kind.name())));
+            let names = list(ProviderKind::ALL.iter().map(|kind| format!("`{}`", kind.name())));
             return self.fault(at, format!("a channel needs exactly one of {names}"));
         };
         let name = kind.name();
@@ -244,9 +245,9 @@ mod tests {
 
     #[test]
     fn the_keys_of_a_channel_name_every_provider() {
-        let names = ProviderKind::ALL.map(ProviderKind::name);
+        let names: Vec<_> = ProviderKind::ALL.iter().map(|kind| kind.name()).collect();
 
         assert_eq!(keys::NOTICE.kinds(), names);
-        assert!(keys::NOTICE.about.contains(&list(names.map(|name| format!("`{name}`")))));
+        assert!(keys::NOTICE.about.contains(&list(names.iter().map(|name| format!("`{name}`")))));
     }
 }
