@@ -176,6 +176,11 @@ pub struct StorageConfig {
 }
 
 impl StorageConfig {
+    /// Whether it is on a Proxmox Backup Server.
+    pub fn is_pbs(&self) -> bool {
+        self.kind == "pbs"
+    }
+
     /// An enabled storage of this `kind` that every host has, for any content.
     pub fn plain(kind: &str) -> StorageConfig {
         StorageConfig {

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Observation, ObservedStorage, ReportedStatus};
-use spot_planner::facts::input::storage_servers::{Server, is_declared, may_lie_on_iscsi};
+use spot_planner::facts::input::storage_servers::{Server, is_declared, is_on_network};
 use spot_planner::facts::{Blocked, Facts, blocked};
 use spot_planner::ledger::{GuestState, LeaveCause, Ledger, StopCause};
 use spot_planner::plan::reports::undeclared_storages::fix_if_served_by;
@@ -204,10 +204,9 @@ fn is_in_policy(facts: &Facts<'_>, storage: &str) -> bool {
 /// Whether `storage` is an enabled network storage without a known or likely server.
 fn has_unknown_server(facts: &Facts<'_>, storage: &str) -> bool {
     let config = facts.seen.storage_configs().and_then(|configs| configs.get(storage));
-    let is_on_network = config.is_some_and(|config| {
-        !config.disabled && (config.server.is_some() || may_lie_on_iscsi(facts.seen, storage))
-    });
-    is_on_network && facts.storage_servers.of(storage).is_none()
+    config.is_some_and(|config| !config.disabled)
+        && is_on_network(facts.seen, storage)
+        && facts.storage_servers.of(storage).is_none()
 }
 
 /// The guests, hosts and machines whose stop by `spot` may show in PVE's storages just now.

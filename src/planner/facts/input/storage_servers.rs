@@ -136,9 +136,15 @@ pub fn is_declared(facts: &Facts<'_>, storage: &str) -> bool {
         || facts.guests().flat_map(Guest::served_storages).any(|name| name == storage)
 }
 
+/// Whether `storage` has a server, known or not.
+pub fn is_on_network(seen: &Observation, storage: &str) -> bool {
+    let config = seen.storage_configs().and_then(|configs| configs.get(storage));
+    config.is_some_and(|config| config.server.is_some()) || may_lie_on_iscsi(seen, storage)
+}
+
 /// Whether `storage` is a shared LVM storage without `base`, beside an iSCSI storage. PVE's dialog
 /// writes no `base` for an existing volume group.
-pub fn may_lie_on_iscsi(seen: &Observation, storage: &str) -> bool {
+fn may_lie_on_iscsi(seen: &Observation, storage: &str) -> bool {
     let Some(configs) = seen.storage_configs() else { return false };
     configs.get(storage).is_some_and(|config| config.kind == "lvm" && config.base.is_none())
         && configs.values().any(|config| config.kind == "iscsi")

@@ -360,6 +360,11 @@ impl<'a> Facts<'a> {
         self.tier(host) == Some(Tier::Low)
     }
 
+    /// Whether the policy has `host`, in a tier that may be powered off.
+    pub fn may_sleep(&self, host: &HostName) -> bool {
+        self.tier(host).is_some_and(|tier| tier != Tier::Low)
+    }
+
     /// Whether `host` is a machine that somebody may be using without `spot` being able to tell: it
     /// lists no tasks, has no `busy_while`, and was not woken by `spot`.
     pub fn may_be_in_use_unnoticed(&self, host: &HostName) -> bool {

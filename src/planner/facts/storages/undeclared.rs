@@ -63,7 +63,7 @@ impl<'a> UndeclaredStorages<'a> {
 fn storages_for_disks<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = (&'a String, &'a Server)> {
     let configs = facts.seen.storage_configs();
     facts.storage_servers.known().filter(move |(storage, _)| {
-        configs.and_then(|configs| configs.get(*storage)).is_some_and(|it| it.kind != "pbs")
+        configs.and_then(|configs| configs.get(*storage)).is_some_and(|config| !config.is_pbs())
     })
 }
 

@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use spot_messages::with_capital;
-use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, Vmid};
-use spot_policy::Policy;
+use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Vmid};
 
 use crate::facts::guests::obstacle::{may_restart, missing_rule_remedy, would_shutdown_help};
 use crate::facts::{Blocker, Guest, PlanResult};
@@ -101,12 +100,12 @@ impl Fate {
 
 /// The forecast for a guest that has a reason to migrate some day and cannot.
 pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGuest> {
-    if !may_have_to_move(ctx.policy, guest) {
+    if !may_have_to_move(ctx, guest) {
         return None;
     }
 
     let host = guest.host.clone();
-    let host_sleeps = tier_allows_sleep(ctx.policy, &host);
+    let host_sleeps = ctx.may_sleep(&host);
 
     let ctx = &ctx.cached_only();
     let mut why = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?;
@@ -146,18 +145,18 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
 /// Whether `spot` will migrate a guest to `host` some day while it runs, as far as is known.
 pub fn migrates_to(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     let ctx = &ctx.cached_only();
-    let host_sleeps = tier_allows_sleep(ctx.policy, &guest.host);
+    let host_sleeps = ctx.may_sleep(&guest.host);
     let hosts = targets(ctx, guest, host_sleeps).filter(|target| *target == host);
     let runs = true;
 
-    may_have_to_move(ctx.policy, guest)
+    may_have_to_move(ctx, guest)
         && may_restart(guest, runs).is_ok()
         && intrinsic_obstacle(ctx, guest, hosts).is_none()
 }
 
 /// How a guest that a person asks for would keep `host` on after its lease, if it might.
 pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> Option<String> {
-    let host_sleeps = tier_allows_sleep(ctx.policy, host);
+    let host_sleeps = ctx.may_sleep(host);
     if !host_sleeps || guest.has_schedule() || guest.preemptible() || may_stop(ctx, guest) {
         return None;
     }
@@ -204,7 +203,7 @@ pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<ImmobileGuest> {
 
     let mut forecasts = Vec::new();
     for guest in ctx.guests() {
-        if guest.phase.may_be_up() && may_have_to_move(ctx.policy, guest) {
+        if guest.phase.may_be_up() && may_have_to_move(ctx, guest) {
             ask_about(ctx, guest, &hosts_near_edge);
             forecasts.extend(for_guest(ctx, guest));
         }
@@ -220,7 +219,8 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     if ctx.seen.quorate == Some(false) || guest.lock.is_some() {
         return;
     }
-    if !may_sleep(ctx, &guest.host) && !prefers_another_host(guest) {
+    let host_may_sleep = ctx.may_sleep(&guest.host) && !ctx.left_alone(&guest.host);
+    if !host_may_sleep && !prefers_another_host(guest) {
         return;
     }
 
@@ -230,8 +230,7 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     let is_near_edge = hosts_near_edge.contains(&guest.host)
         || first_choice.is_some_and(|host| hosts_near_edge.contains(host));
     // The agenda must know from the start whether a guest will keep its host on.
-    let may_keep_host_on =
-        tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
+    let may_keep_host_on = ctx.may_sleep(&guest.host) && !guest.may_sleep_with_host();
     let needs_facts = match ctx.seen.answers.get(&Question::Guest(guest.vmid)) {
         // A start applies pending changes, and the machine version of an updated QEMU.
         Some(stamped) if !has_started_since_last_read(ctx, guest) => {
@@ -264,18 +263,9 @@ fn was_read_at_its_start(ctx: &PlanContext<'_>, guest: Guest<'_>, read: &Stamped
         && uptime.is_some_and(|uptime| uptime > 2 * START_TAKES && uptime < age + START_TAKES)
 }
 
-fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let frozen = ctx.left_alone(host);
-    !frozen && tier_allows_sleep(ctx.policy, host)
-}
-
 /// Whether its host may sleep some day, or another one is better for it.
-fn may_have_to_move(policy: &Policy, guest: Guest<'_>) -> bool {
-    !guest.template && (tier_allows_sleep(policy, &guest.host) || prefers_another_host(guest))
-}
-
-fn tier_allows_sleep(policy: &Policy, host: &HostName) -> bool {
-    policy.host(host).is_some_and(|host| host.tier != Tier::Low)
+fn may_have_to_move(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    !guest.template && (ctx.may_sleep(&guest.host) || prefers_another_host(guest))
 }
 
 fn prefers_another_host(guest: Guest<'_>) -> bool {

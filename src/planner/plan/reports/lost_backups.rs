@@ -165,7 +165,7 @@ impl<'a> Run<'a> {
     fn hosts(self) -> BTreeMap<HostName, HostResult> {
         let hosts = self.ctx.seen.hosts.keys().filter(|host| self.covers(host));
         let is_watched =
-            hosts.clone().any(|host| may_sleep(self.ctx, host)) || !self.servers().is_empty();
+            hosts.clone().any(|host| self.ctx.may_sleep(host)) || !self.servers().is_empty();
         if !is_watched {
             return BTreeMap::new();
         }
@@ -191,7 +191,7 @@ impl<'a> Run<'a> {
         let Run { ctx, job, .. } = self;
         let guests = servers_for(ctx, job)
             .into_iter()
-            .filter(|guest| guest.has_schedule() || may_sleep(ctx, &guest.host));
+            .filter(|guest| guest.has_schedule() || ctx.may_sleep(&guest.host));
         let hosts = ctx.policy.hosts().keys().filter(|host| sleeps_with_storage(ctx, host, job));
         guests
             .map(|guest| StorageServer { host: guest.host.clone(), guest: Some(guest.vmid) })
@@ -515,7 +515,7 @@ fn describe(
                 let guests = list(covered.iter().map(|guest| format!("guest {guest}")));
                 let guests =
                     if guests.is_empty() { "no guest any more".to_owned() } else { guests };
-                if may_sleep(ctx, on) {
+                if ctx.may_sleep(on) {
                     blocked!("backup_lost/sleeper", job, host = on, guests, time, status)
                 } else {
                     blocked!("backup_lost", job, host = on, guests, time, status)
@@ -557,10 +557,6 @@ fn describe_absence(
     } else {
         blocked!("backup_failed", host, job, time, server)
     }
-}
-
-fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    ctx.tier(host).is_some() && !ctx.is_always_on(host)
 }
 
 fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {

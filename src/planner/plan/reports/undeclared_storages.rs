@@ -4,15 +4,13 @@
 use std::time::Duration;
 
 use spot_messages::{Text, list, text};
-use spot_model::{
-    Answer, BackupJob, GuestKind, HostName, Observation, Question, StorageConfig, Tier,
-};
+use spot_model::{Answer, BackupJob, GuestKind, HostName, Observation, Question, StorageConfig};
 use spot_policy::{BusyWhen, EvidencePolicy, Serves};
 
 use crate::facts::guests::own_rule::place_of_rule;
 use crate::facts::guests::pve_settings::restrict_storage;
 use crate::facts::input::storage_servers::{
-    Certainty, Clue, Server, StorageServer, is_declared, is_declared_by, may_lie_on_iscsi,
+    Certainty, Clue, Server, StorageServer, is_declared, is_declared_by, is_on_network,
 };
 use crate::facts::storages::mounts::step_before_unmount;
 use crate::facts::storages::served::{MOUNTED, may_switch_storages};
@@ -80,17 +78,14 @@ pub(in crate::plan) fn ask(ctx: &PlanContext<'_>) {
 fn needs_watching(facts: &Facts<'_>, name: &str, config: &StorageConfig) -> bool {
     match facts.storage_servers.of(name).map(|found| &found.server) {
         Some(Server::Host(host)) => {
-            !is_backup_server(config)
+            !config.is_pbs()
                 && !facts.is_always_on(host)
                 && !is_declared_by(facts.policy, host, name)
         }
         Some(Server::Guest(vmid)) => {
             facts.guest(*vmid).is_some_and(|guest| !serves_by_rule(guest, name))
         }
-        None => {
-            let has_server = config.server.is_some() || may_lie_on_iscsi(facts.seen, name);
-            has_server && !is_declared(facts, name)
-        }
+        None => is_on_network(facts.seen, name) && !is_declared(facts, name),
     }
 }
 
@@ -103,18 +98,10 @@ fn ask_for_host_addresses(ctx: &PlanContext<'_>) {
 
     for host in ctx.seen.members() {
         let is_read = ctx.seen.equipment.get(&host).is_some_and(|seen| seen.reported.is_some());
-        if !is_read && may_sleep(ctx, &host) && ctx.open_to_guests(&host) {
+        if !is_read && ctx.may_sleep(&host) && ctx.open_to_guests(&host) {
             ctx.ask_every(Question::Evidence(host), GUESTS_READ_EVERY);
         }
     }
-}
-
-fn is_backup_server(config: &StorageConfig) -> bool {
-    config.kind == "pbs"
-}
-
-fn may_sleep(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.tier(host).is_some_and(|tier| tier != Tier::Low)
 }
 
 fn serves_by_rule(guest: Guest<'_>, storage: &str) -> bool {
@@ -133,7 +120,7 @@ fn may_stop_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let stops = guest.may_sleep_with_host() && guest.ha.is_none();
     let restarts = guest.kind == GuestKind::Ct && guest.rule.is_some_and(|rule| rule.restart);
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
-    (stops || restarts) && hosts.any(|host| may_sleep(facts, host))
+    (stops || restarts) && hosts.any(|host| facts.may_sleep(host))
 }
 
 impl<'a> UndeclaredStorage<'a> {
@@ -154,7 +141,7 @@ impl<'a> UndeclaredStorage<'a> {
         if let Some(guest) = self.guest {
             return may_stop_alone(facts, guest) || may_stop_with_host(facts, guest);
         }
-        may_sleep(facts, self.host)
+        facts.may_sleep(self.host)
             && facts.seen.machines.get(self.host).is_none_or(|machine| machine.stoppable)
     }
 
@@ -185,8 +172,7 @@ impl<'a> UndeclaredStorage<'a> {
             }
             None => {
                 is_on_host
-                    || (is_backup_server(self.config)
-                        && policy.is_on_for_backups(self.host, self.name))
+                    || (self.config.is_pbs() && policy.is_on_for_backups(self.host, self.name))
             }
         }
     }
@@ -198,7 +184,7 @@ impl<'a> UndeclaredStorage<'a> {
         let server = self.server;
 
         let finding = match self.certainty {
-            Certainty::Known if is_backup_server(self.config) => {
+            Certainty::Known if self.config.is_pbs() => {
                 blocked!("storage_undeclared/backups", server, storage, fix)
             }
             Certainty::Known => blocked!("storage_undeclared", server, storage, fix),
@@ -247,7 +233,7 @@ impl<'a> UndeclaredStorage<'a> {
 
     fn line_for_host(&self, facts: &Facts<'_>, is_backup_share: bool) -> String {
         let UndeclaredStorage { host, name: storage, config, .. } = *self;
-        let is_for_backups = is_backup_share || is_backup_server(config);
+        let is_for_backups = is_backup_share || config.is_pbs();
 
         let lacks_wake = is_for_backups
             && self.has_job(facts.seen)
@@ -271,7 +257,7 @@ impl<'a> UndeclaredStorage<'a> {
     }
 
     fn entry_for_host(&self, facts: &Facts<'_>) -> Serves {
-        let is_for_backups = self.is_backup_share(facts) || is_backup_server(self.config);
+        let is_for_backups = self.is_backup_share(facts) || self.config.is_pbs();
         let busy_when = if is_for_backups { BusyWhen::Backups } else { BusyWhen::Guests };
         Serves::Storage { name: self.name.clone(), busy_when }
     }
