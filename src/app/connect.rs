@@ -123,7 +123,9 @@ pub fn ledger_for_storages(config: &Config, seen: &Observation) -> Ledger {
     if configs.all(|storage| storage.server.is_none()) {
         return Ledger::default();
     }
-    Journal::read_only(&journal_path(config)).and_then(|it| it.replay()).unwrap_or_default()
+    Journal::read_only(&journal_path(config))
+        .and_then(|journal| journal.replay())
+        .unwrap_or_default()
 }
 
 /// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.

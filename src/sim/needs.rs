@@ -110,7 +110,11 @@ impl World {
             .filter(|guest| guest.run != GuestRunState::Stopped && guest.host != *host)
             .filter(|guest| self.phase(&guest.host).is_some_and(Phase::in_cluster))
             .find(|guest| {
-                guest.disks.iter().flat_map(|it| self.storage_and_base(&it.storage)).any(is_served)
+                guest
+                    .disks
+                    .iter()
+                    .flat_map(|disk| self.storage_and_base(&disk.storage))
+                    .any(is_served)
             });
         let Some((vmid, since)) = user.map(|guest| (guest.vmid, guest.since)) else { return };
 
@@ -127,7 +131,7 @@ impl World {
         let Some(address) = self.server_address(storage) else { return false };
         let has_fixed_address =
             storage.served_by_guest.and_then(|vmid| self.guests.get(&vmid)).is_some_and(|guest| {
-                guest.config.values().any(|it| it.contains(&format!("ip={address}/")))
+                guest.config.values().any(|value| value.contains(&format!("ip={address}/")))
             });
         let is_name = storage.server.is_some() && address.parse::<Ipv4Addr>().is_err();
         is_name || (storage.mac_unseen && !has_fixed_address)

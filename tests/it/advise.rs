@@ -359,7 +359,7 @@ fn a_guest_that_idles_above_the_usual_threshold_gets_a_higher_one() {
     let with_films = policy_for(&format!("{idling}, {{ from: '20:00', for: 2h, cpu: 60% }}"));
     let thresholds = with_films.split_once("in_use: { cpu: ").expect(&with_films).1;
     let percent: u32 =
-        thresholds.split('%').next().and_then(|it| it.parse().ok()).expect("a share");
+        thresholds.split('%').next().and_then(|share| share.parse().ok()).expect("a share");
     assert!((22..=35).contains(&percent) && !with_films.contains("ignore"), "{with_films}");
 
     let constant = policy_for(idling);

@@ -133,7 +133,8 @@ fn no_power_off_is_promised_that_the_token_does_not_allow() {
         let is_promised = matches!(server.next_switch, Some(NextSwitch::Off { certain: true, .. }));
         assert_eq!(is_promised, cause.is_none(), "{token}: {:?}", server.next_switch);
 
-        let problem = status.problems.iter().find(|it| it.code.as_str() == "right_missing");
+        let problem =
+            status.problems.iter().find(|problem| problem.code.as_str() == "right_missing");
         match cause {
             Some(cause) => assert!(problem.unwrap().sentence.ends_with(cause), "{problem:?}"),
             None => assert_eq!(problem, None),

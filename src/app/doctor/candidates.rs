@@ -30,7 +30,7 @@ pub fn offers(
 
     let is_taken = |server: &str| {
         let local = ["localhost", "127.0.0.1", "::1"].into_iter();
-        local.chain(in_config.iter().map(String::as_str)).any(|it| is_same_address(it, server))
+        local.chain(in_config.iter().map(String::as_str)).any(|own| is_same_address(own, server))
     };
     let has_server = |(storage, _): &(String, String)| {
         servers.of(storage).is_some() || policy.is_some_and(|policy| is_named(policy, storage))

@@ -23,7 +23,8 @@ pub(super) fn questions(seen: &Observation) -> Vec<Question> {
 pub(super) fn add_reported_addresses(doctor: &mut DoctorContext<'_>) {
     let seen = &mut doctor.seen;
     for (reporter, report) in &doctor.reports {
-        let Some(evidence) = report.as_ref().ok().and_then(|it| it.evidence.as_ref().ok()) else {
+        let Some(evidence) = report.as_ref().ok().and_then(|report| report.evidence.as_ref().ok())
+        else {
             continue;
         };
 

@@ -70,7 +70,7 @@ fn should_never_have_left(facts: &Facts<'_>, host: &HostName) -> bool {
 }
 
 /// When the host booted, by its own report since it joined.
-fn boot_time(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+fn booted_at(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let (asked, report) = facts.seen.readiness(host, Some(facts.ledger.host(host).since?))?;
     if !report.api {
         return None;
@@ -80,7 +80,7 @@ fn boot_time(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 
 /// A host is back that should never have left: after an outage, or after a reboot or crash.
 fn entries_for_returned_witness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let Some(booted) = boot_time(facts, host) else { return Vec::new() };
+    let Some(booted) = booted_at(facts, host) else { return Vec::new() };
     let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook);
     match off {
         None => vec![host_up(host, booted, BootCause::Found, None)],
@@ -139,7 +139,7 @@ fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Tim
 fn led_to_a_reset(facts: &Facts<'_>, off: OffRecord) -> bool {
     facts.ledger.hosts.iter().any(|(other, record)| {
         let new_reset =
-            boot_time(facts, other).filter(|booted| watchdog::has_reset(facts, other, *booted));
+            booted_at(facts, other).filter(|booted| watchdog::has_reset(facts, other, *booted));
         let reset = new_reset.or(record.reset_by_watchdog);
         reset.is_some_and(|reset| off.at < reset && in_same_outage(off.at, reset))
     })
@@ -203,7 +203,7 @@ impl Arrival {
 
 /// The entries for the boot of a host that may sleep; none while its cause is still open.
 fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let Some(booted) = boot_time(facts, host) else { return Vec::new() };
+    let Some(booted) = booted_at(facts, host) else { return Vec::new() };
     let Some(settings) = facts.policy.host(host) else {
         return vec![host_up(host, booted, BootCause::Found, None)];
     };
@@ -421,7 +421,7 @@ fn came_up_without_a_person(facts: &Facts<'_>, host: &HostName) -> bool {
         return record.woken;
     }
 
-    let booted = boot_time(facts, host).or(record.since).unwrap_or(facts.now);
+    let booted = booted_at(facts, host).or(record.since).unwrap_or(facts.now);
     judge_arrival(facts, host, booted)
         .is_some_and(|arrival| is_woken_after_boot(record, arrival.cause()))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_messages::{Text, list, text};
 use spot_model::{Here, Vmid};
-use spot_planner::facts::storages::undeclared::UndeclaredStorages;
+use spot_planner::facts::storages::undeclared::UndeclaredDiskStorages;
 use spot_planner::facts::usage::activity::use_state;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, RunOrigin};
@@ -74,7 +74,7 @@ impl CommandContext<'_> {
         self.ensure_not_frozen(&guest.host)?;
 
         let vmid = guest.vmid;
-        let undeclared = UndeclaredStorages::of_guest(facts, guest);
+        let undeclared = UndeclaredDiskStorages::of_guest(facts, guest);
         let disk_users = facts
             .guests()
             .filter(|user| user.vmid != vmid && undeclared.used_by(facts, *user).is_some())

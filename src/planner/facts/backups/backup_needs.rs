@@ -141,7 +141,8 @@ fn until_jobs_can_run(
     resumed: &[Vmid],
 ) -> Duration {
     let needed = resumed.iter().flat_map(|vmid| facts.dependencies.transitive_needs_of(*vmid));
-    guests.extend(needed.filter(|vmid| facts.guest(*vmid).is_some_and(|it| it.host == *host)));
+    guests
+        .extend(needed.filter(|vmid| facts.guest(*vmid).is_some_and(|guest| guest.host == *host)));
 
     let resumes = if resumed.is_empty() { Duration::ZERO } else { GUEST_STARTS_IN };
     let servers = time_to_start(facts, &guests) + resumes;

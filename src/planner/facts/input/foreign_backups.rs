@@ -62,8 +62,9 @@ impl<'a> ForeignBackups<'a> {
     /// marked as shared. Such a directory may still be the mount of another host's export.
     pub fn spared_by_unshared_directory(self, job: &BackupJob) -> BTreeSet<HostName> {
         let (Some(node), Some(storage)) = (&job.node, &job.storage) else { return BTreeSet::new() };
-        let is_directory =
-            self.local_storage(storage, node).is_some_and(|it| it.kind.as_deref() == Some("dir"));
+        let is_directory = self
+            .local_storage(storage, node)
+            .is_some_and(|local| local.kind.as_deref() == Some("dir"));
         let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
         if !is_directory || storage == OWN_DIRECTORY || self.has_server(storage, &dependencies) {
             return BTreeSet::new();

@@ -154,7 +154,9 @@ fn may_lie_on_iscsi(seen: &Observation, storage: &str) -> bool {
 /// Whether `address` is the server of any storage.
 pub fn is_server_address(seen: &Observation, address: &str) -> bool {
     let configs = seen.storage_configs().into_iter().flat_map(BTreeMap::values);
-    configs.filter_map(|config| config.server.as_ref()).any(|it| is_same_address(it, address))
+    configs
+        .filter_map(|config| config.server.as_ref())
+        .any(|server| is_same_address(server, address))
 }
 
 /// The addresses of storage servers for which one of a guest's `macs` was the last to answer. The
@@ -245,7 +247,8 @@ impl Cluster<'_> {
         };
         let is_long_stopped =
             record.last_event_at().is_none_or(|at| at + INACTIVE_WITHIN < seen.at.civil);
-        let still_works = seen.storages.iter().any(|it| it.available && is_at_address(it));
+        let still_works =
+            seen.storages.iter().any(|storage| storage.available && is_at_address(storage));
 
         seen.neighbours.get(&address).is_some_and(is_foreign) || (is_long_stopped && still_works)
     }
@@ -253,7 +256,9 @@ impl Cluster<'_> {
     /// The host, machine or guest whose name is the first label of `dns_name`.
     fn named_like(&self, dns_name: &str) -> Option<Server> {
         let fits = |name: &str| first_label(name).eq_ignore_ascii_case(first_label(dns_name));
-        if let Some(host) = self.hosts().find(|it| fits(it.as_str()) || fits(self.seen.node(it))) {
+        if let Some(host) =
+            self.hosts().find(|host| fits(host.as_str()) || fits(self.seen.node(host)))
+        {
             return Some(Server::Host(host.clone()));
         }
 
@@ -284,7 +289,8 @@ impl Cluster<'_> {
         servers: &StorageServers,
     ) -> Option<StorageServer> {
         let is_used = |name: &String| {
-            let mut guests = self.seen.guests.keys().filter_map(|it| self.seen.guest_facts(*it));
+            let mut guests =
+                self.seen.guests.keys().filter_map(|vmid| self.seen.guest_facts(*vmid));
             configs.values().any(|other| other.base.as_ref() == Some(name))
                 || guests.any(|config| config.storages.contains(name))
         };
@@ -314,7 +320,7 @@ impl Cluster<'_> {
         let serves = |vmid: Vmid| {
             let traits = GuestTraits::of(vmid, &self.seen.guests[&vmid])
                 .or_known_name(|| self.ledger.guest(vmid).name.as_deref());
-            matcher.rule(&traits).is_some_and(|rule| rule.serves.iter().any(|it| it == storage))
+            matcher.rule(&traits).is_some_and(|rule| rule.serves.iter().any(|name| name == storage))
         };
         self.best_guest(serves).map(Server::Guest)
     }

@@ -12,20 +12,20 @@ use crate::facts::{Facts, Guest};
 
 /// Some storages of one server.
 #[derive(Default)]
-pub struct UndeclaredStorages<'a>(Vec<&'a String>);
+pub struct UndeclaredDiskStorages<'a>(Vec<&'a String>);
 
-impl<'a> UndeclaredStorages<'a> {
+impl<'a> UndeclaredDiskStorages<'a> {
     /// Those that a guest serves.
-    pub fn of_guest(facts: &'a Facts<'_>, server: Guest<'_>) -> UndeclaredStorages<'a> {
+    pub fn of_guest(facts: &'a Facts<'_>, server: Guest<'_>) -> UndeclaredDiskStorages<'a> {
         let storages = storages_for_disks(facts)
             .filter(|(_, found)| **found == Server::Guest(server.vmid))
             .map(|(storage, _)| storage)
             .filter(|storage| !server.served_storages().contains(storage));
-        UndeclaredStorages(storages.collect())
+        UndeclaredDiskStorages(storages.collect())
     }
 
     /// Those that a host or machine serves itself. `busy_when: backups` protects no disks.
-    pub fn of_host(facts: &'a Facts<'_>, server: &HostName) -> UndeclaredStorages<'a> {
+    pub fn of_host(facts: &'a Facts<'_>, server: &HostName) -> UndeclaredDiskStorages<'a> {
         let is_declared = |storage: &String| {
             let for_guests = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Guests };
             facts.policy.host(server).is_some_and(|settings| settings.serves.contains(&for_guests))
@@ -34,7 +34,7 @@ impl<'a> UndeclaredStorages<'a> {
             .filter(|(_, found)| matches!(found, Server::Host(host) if host == server))
             .map(|(storage, _)| storage)
             .filter(|storage| !is_declared(storage));
-        UndeclaredStorages(storages.collect())
+        UndeclaredDiskStorages(storages.collect())
     }
 
     pub fn is_empty(&self) -> bool {
@@ -83,7 +83,7 @@ pub fn has_disk_in_guest(facts: &Facts<'_>, user: Guest<'_>) -> bool {
 
 /// Whether a guest that runs for as long as `host` is on keeps `server` on, which is on now.
 pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) -> bool {
-    let storages = UndeclaredStorages::of_host(facts, server);
+    let storages = UndeclaredDiskStorages::of_host(facts, server);
     if storages.is_empty() || host == server || !facts.seen.is_member(server) {
         return false;
     }

@@ -22,7 +22,7 @@ use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
 use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
 use crate::facts::storages::served::{is_mounted, served_by_guest};
-use crate::facts::storages::undeclared::UndeclaredStorages;
+use crate::facts::storages::undeclared::UndeclaredDiskStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;
@@ -125,7 +125,7 @@ fn no_undeclared_user(
     goes_first: &dyn Fn(Dependent<'_>) -> bool,
 ) -> PlanResult {
     is_known_whether_it_serves(ctx, server, interruption)?;
-    let storages = UndeclaredStorages::of_guest(ctx, server);
+    let storages = UndeclaredDiskStorages::of_guest(ctx, server);
     let blocked_by = |(user, storage): (Guest<'_>, &String)| {
         let why = phrase!(CAUSES, "needed/disk", storage, user = user.vmid);
         waits_for(ctx, server, user, interruption, why)
@@ -183,7 +183,7 @@ fn no_circle_through_disks(
         let mut visited = BTreeSet::new();
         let mut pending = vec![*user];
         while let Some(next) = pending.pop() {
-            pending.extend(dependents(ctx, next).filter(|it| visited.insert(it.vmid)));
+            pending.extend(dependents(ctx, next).filter(|other| visited.insert(other.vmid)));
         }
         visited.contains(&server.vmid)
     };
@@ -203,7 +203,7 @@ pub fn disk_users<'a, 'c>(
     ctx: &'c PlanContext<'a>,
     server: Guest<'_>,
 ) -> Vec<(Guest<'a>, &'c String)> {
-    let storages = UndeclaredStorages::of_guest(ctx, server);
+    let storages = UndeclaredDiskStorages::of_guest(ctx, server);
     if storages.is_empty() {
         return Vec::new();
     }

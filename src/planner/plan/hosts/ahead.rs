@@ -151,11 +151,11 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
 /// enable a storage first.
 fn boot_and_hooks(facts: &Facts<'_>, host: &HostName, settings: &HostSettings) -> Duration {
     let record = facts.ledger.host(host);
-    boot_time(record, settings) + hook_time(facts.policy, host, &record.hooks)
+    boot_allowance(record, settings) + hook_time(facts.policy, host, &record.hooks)
 }
 
-/// The expected boot time of a host.
-fn boot_time(record: &HostRecord, settings: &HostSettings) -> Duration {
+/// The time that a host is given to boot, with a margin.
+fn boot_allowance(record: &HostRecord, settings: &HostSettings) -> Duration {
     record
         .boot_seconds()
         .map(|seconds| Duration::from_secs(seconds) + BOOT_MARGIN)
@@ -269,7 +269,7 @@ fn estimate(
     let mut estimate = WakeEstimate {
         policy,
         opens,
-        boot_seconds: boot_time(record, settings).as_secs(),
+        boot_seconds: boot_allowance(record, settings).as_secs(),
         hook_seconds: hook_time(ctx.policy, host, &record.hooks).as_secs(),
         guests: incoming.guests,
         move_seconds: incoming.seconds,

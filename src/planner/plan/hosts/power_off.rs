@@ -31,7 +31,7 @@ use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::kept_off;
 use crate::facts::storages::served::{ServedStorage, served};
-use crate::facts::storages::undeclared::UndeclaredStorages;
+use crate::facts::storages::undeclared::UndeclaredDiskStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::{ALL_CLEAR_VALID_FOR, has_pending_hook};
@@ -208,7 +208,7 @@ fn is_needed_by_others(ctx: &PlanContext<'_>, host: &HostName, hosts: &BTreeSet<
         .running_on(host)
         .any(|guest| serves_other_hosts(ctx, guest) || dependents(ctx, guest).any(is_on_another));
 
-    let storages = UndeclaredStorages::of_host(ctx, host);
+    let storages = UndeclaredDiskStorages::of_host(ctx, host);
     let has_disk =
         |user: Guest<'_>| storages.used_by(ctx, user).is_some() && may_be_running(ctx, user);
     has_needed_guest

@@ -6,7 +6,7 @@ use crate::facts::Guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
 use crate::facts::storages::served::{keeps_server_on, lasting_mount, served};
-use crate::facts::storages::undeclared::{UndeclaredStorages, runs_with_its_host};
+use crate::facts::storages::undeclared::{UndeclaredDiskStorages, runs_with_its_host};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{
@@ -77,7 +77,7 @@ pub(super) fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<User> {
 
 /// Storages that a host or one of its guests is known to serve without `serves`.
 struct UndeclaredOnHost<'a> {
-    storages: UndeclaredStorages<'a>,
+    storages: UndeclaredDiskStorages<'a>,
     /// Their server is a VM that could migrate to another host, if that is on.
     may_leave: bool,
 }
@@ -87,7 +87,7 @@ fn undeclared_storages<'a>(
     server: &HostName,
 ) -> Vec<UndeclaredOnHost<'a>> {
     let of_guest = |guest: Guest<'_>| {
-        let storages = UndeclaredStorages::of_guest(ctx, guest);
+        let storages = UndeclaredDiskStorages::of_guest(ctx, guest);
         if storages.is_empty() || (guest.record.runs().is_none() && !guest.record.should_run()) {
             return None;
         }
@@ -96,7 +96,7 @@ fn undeclared_storages<'a>(
         (!leaves).then_some(UndeclaredOnHost { storages, may_leave })
     };
 
-    let own = UndeclaredStorages::of_host(ctx, server);
+    let own = UndeclaredDiskStorages::of_host(ctx, server);
     let own = (!own.is_empty()).then_some(UndeclaredOnHost { storages: own, may_leave: false });
     own.into_iter().chain(ctx.guests_on(server).filter_map(of_guest)).collect()
 }

@@ -230,7 +230,8 @@ impl<'a> Run<'a> {
     /// that is down may explain it.
     fn result_of_failure(self, task: &ObservedTask, status: String) -> HostResult {
         let mut hibernated = self.guests_on(&task.host);
-        hibernated.retain(|vmid| self.ctx.guest(*vmid).is_some_and(|it| was_hibernated(it, task)));
+        hibernated
+            .retain(|vmid| self.ctx.guest(*vmid).is_some_and(|guest| was_hibernated(guest, task)));
         if status == SOME_GUESTS_FAILED && !hibernated.is_empty() {
             return HostResult::Lost(LossKind::Hibernated(hibernated));
         }

@@ -66,7 +66,9 @@ pub(in crate::plan) fn ask(ctx: &PlanContext<'_>) {
         return;
     }
 
-    for guest in ctx.guests().filter(|it| ctx.seen.is_member(&it.host) && it.lock.is_none()) {
+    for guest in
+        ctx.guests().filter(|guest| ctx.seen.is_member(&guest.host) && guest.lock.is_none())
+    {
         ctx.ask_every(Question::Guest(guest.vmid), GUESTS_READ_EVERY);
     }
     if open.iter().any(|storage| ctx.storage_servers.of(storage).is_none()) {
@@ -277,7 +279,8 @@ impl<'a> UndeclaredStorage<'a> {
             .filter(|other| other.is_in_use(facts) && !other.is_overruled(facts))
             .collect();
 
-        let (before, after) = others.split_at(others.partition_point(|it| it.name < self.name));
+        let (before, after) =
+            others.split_at(others.partition_point(|other| other.name < self.name));
         let own = pick(self);
         before.iter().filter_map(&pick).chain(own).chain(after.iter().filter_map(&pick)).collect()
     }
@@ -315,7 +318,7 @@ impl<'a> UndeclaredStorage<'a> {
     fn end_of_mounts(&self, facts: &Facts<'_>, mounting: &[&HostName]) -> String {
         let storage = self.name;
         let others: Vec<_> =
-            self.hosts_with_it(facts).filter(|it| !mounting.contains(it)).collect();
+            self.hosts_with_it(facts).filter(|host| !mounting.contains(host)).collect();
         let command = if others.is_empty() {
             format!("pvesm set {storage} --disable 1")
         } else {

@@ -14,7 +14,7 @@ use super::answers::{
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
 use crate::facts::storages::served::MOUNTED;
-use crate::facts::storages::undeclared::UndeclaredStorages;
+use crate::facts::storages::undeclared::UndeclaredDiskStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
@@ -71,7 +71,7 @@ fn no_guest_uses_undeclared(
     phase: DrainPhase,
 ) -> PlanResult {
     storages_are_read(ctx, host)?;
-    let storages = UndeclaredStorages::of_host(ctx, host);
+    let storages = UndeclaredDiskStorages::of_host(ctx, host);
     let user = undeclared_user(ctx, host, &storages, guests_elsewhere(ctx, host, phase))?;
     user.map_or(Ok(()), |(user, storage)| used_by(host, storage, user))
 }
@@ -109,7 +109,7 @@ pub fn storages_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 pub fn undeclared_user<'a, 's>(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    storages: &UndeclaredStorages<'s>,
+    storages: &UndeclaredDiskStorages<'s>,
     guests: impl Iterator<Item = Guest<'a>>,
 ) -> PlanResult<Option<(Guest<'a>, &'s String)>> {
     if storages.is_empty() {
