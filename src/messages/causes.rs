@@ -26,6 +26,11 @@ pub const ROWS: &[Row] = &[
         "guest {user} needs {storage} on {host}. To do without that mount, first move its disks to another storage",
         "",
     ),
+    (
+        "remedy/mount_for_backups",
+        "{host} backs up to {storage}. To do without that mount, first give that job another storage",
+        "",
+    ),
     ("remedy/mount_in_use", "first stop guest {user}, or move its disks to another storage", ""),
     ("remedy/user", "spot continues when guest {user} has stopped", ""),
     ("remedy/check", "spot check shows what is wrong with the policy files", ""),

@@ -795,8 +795,5 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
     let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(out.contains("run `pvesm set own --nodes host2`"), "{out}");
     assert!(!out.contains("pvesm set all --nodes"), "{out}");
-    assert!(
-        out.contains("stays on all the time, because the storage is mounted on host1"),
-        "{out}"
-    );
+    assert!(out.contains("stays on all the time: host1 backs up to all"), "{out}");
 }

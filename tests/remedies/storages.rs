@@ -33,6 +33,7 @@ pub fn trials() -> Vec<Trial> {
         Trial::test("remedy for storages: a mount stays where a user moves", user_moves),
         Trial::test("remedy for storages: a mount stays under a guest", guest_on_mount),
         Trial::test("remedy for storages: only idle mounts of a NAS guest end", idle_mounts),
+        Trial::test("remedy for storages: a mount stays for backups", mount_for_backups),
     ]
 }
 
@@ -160,5 +161,36 @@ fn guest_on_mount() -> Result<(), Failed> {
     assert!(warning.sentence.contains("which guest 110 on host1 uses"), "{warning:#?}");
     assert!(warning.remedy.contains("stop guest 110"), "{warning:#?}");
     assert!(!warning.remedy.contains("umount"), "{warning:#?}");
+    Ok(())
+}
+
+/// The NAS takes the backups of guest 110 on host1, on a storage of this `kind`.
+fn backups_to_nas(kind: &str) -> Value {
+    let storages = json!([
+        { "name": "tank", "kind": kind, "shared": true, "content": "backup", "served_by_guest": 210 },
+    ]);
+    let mut story = home(&storages, "host1", "local-lvm");
+    story["backups"] =
+        json!([{ "id": "nightly", "schedule": "02:00", "storage": "tank", "vmid": "110" }]);
+    story
+}
+
+fn declared_backup_share() -> Value {
+    let mut story = backups_to_nas("nfs");
+    let rule = json!({ "match": { "vmid": [210] }, "serves": "tank", "otherwise": "shutdown" });
+    add_rule(&mut story, rule);
+    story
+}
+
+fn mount_for_backups() -> Result<(), Failed> {
+    let mut story = declared_backup_share();
+    let remedy = warnings(&story, "needs_mismatch")?.remove(0).remedy;
+    assert!(remedy.contains("`pvesm set tank --nodes host2,host1`"), "{remedy}");
+
+    // The guest is on host1 only at night, when its backup runs.
+    story["guests"][1]["host"] = "host2".into();
+    add_rule(&mut story, json!({ "match": { "vmid": [110] }, "prefer": ["host2", "host1"] }));
+    let remedy = warnings(&story, "needs_mismatch")?.remove(0).remedy;
+    assert!(remedy.starts_with("host1 backs up to tank"), "{remedy}");
     Ok(())
 }

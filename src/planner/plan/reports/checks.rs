@@ -13,7 +13,7 @@ use super::undeclared_storages::{self, undeclared_storages};
 use crate::facts::guests::pve_settings::startup_changes;
 use crate::facts::input::dependencies::are_declared;
 use crate::facts::input::identity::{guest_named, name_of};
-use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount, user_on};
+use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
 use crate::facts::storages::served::{awaits_hook, is_mounted, served_by_guest};
 use crate::facts::usage::activity::use_settings;
 use crate::facts::{Blocked, Facts, Guest, blocked};
@@ -159,8 +159,11 @@ fn mounted_elsewhere(
         blocked!("needs_mismatch/mounted", guest, storage, hosts = list(hosts), command)
     };
 
-    let idle: Vec<_> =
-        mounting.iter().copied().filter(|host| user_on(facts, storage, host).is_none()).collect();
+    let idle: Vec<_> = mounting
+        .iter()
+        .copied()
+        .filter(|host| step_before_unmount(facts, storage, host).is_none())
+        .collect();
     match mounting.iter().find_map(|host| step_before_unmount(facts, storage, host)) {
         Some(step) if idle.is_empty() => finding(mounting).remedy(step),
         Some(_) | None => finding(&idle),

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use spot_messages::{Text, list, text};
-use spot_model::{Answer, BackupJob, GuestKind, HostName, Observation, Question, StorageConfig};
+use spot_model::{GuestKind, HostName, Observation, Question, StorageConfig};
 use spot_policy::{BusyWhen, EvidencePolicy, Serves};
 
 use crate::facts::guests::own_rule::place_of_rule;
@@ -12,7 +12,7 @@ use crate::facts::guests::pve_settings::restrict_storage;
 use crate::facts::input::storage_servers::{
     Certainty, Clue, Server, StorageServer, is_declared, is_declared_by, is_on_network,
 };
-use crate::facts::storages::mounts::step_before_unmount;
+use crate::facts::storages::mounts::{jobs_to, step_before_unmount};
 use crate::facts::storages::served::{MOUNTED, may_switch_storages};
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
@@ -222,12 +222,6 @@ impl<'a> UndeclaredStorage<'a> {
             mounting.iter().find_map(|host| step_before_unmount(facts, self.name, host))
         {
             format!("{declaration}. Its server then stays on all the time: {step}")
-        } else if self.takes_backups_from(facts, &mounting) {
-            format!(
-                "{declaration}. Its server then stays on all the time, because the storage is \
-                 mounted on {} for backups. To let it sleep, back up to another storage there",
-                list(mounting)
-            )
         } else {
             format!("{}. Then {declaration}", self.end_of_mounts(facts, &mounting))
         }
@@ -306,14 +300,6 @@ impl<'a> UndeclaredStorage<'a> {
         if is_used || self.has_hooks(facts) { Vec::new() } else { mounting }
     }
 
-    /// Whether a job backs up a guest on one of these `hosts` to it.
-    fn takes_backups_from(&self, facts: &Facts<'_>, hosts: &[&HostName]) -> bool {
-        hosts.iter().flat_map(|host| facts.guests_on(host)).any(|guest| {
-            self.jobs(facts.seen)
-                .any(|job| job.covers(&guest.host, guest.vmid, guest.pool.as_deref()))
-        })
-    }
-
     /// The commands that end the mounts of these hosts.
     fn end_of_mounts(&self, facts: &Facts<'_>, mounting: &[&HostName]) -> String {
         let storage = self.name;
@@ -360,16 +346,7 @@ impl<'a> UndeclaredStorage<'a> {
     }
 
     fn has_job(&self, seen: &Observation) -> bool {
-        self.jobs(seen).next().is_some()
-    }
-
-    /// The enabled jobs that write to it.
-    fn jobs<'s>(&self, seen: &'s Observation) -> impl Iterator<Item = &'s BackupJob> {
-        let jobs = match seen.last_answer(&Question::BackupJobs) {
-            Some(Answer::BackupJobs(jobs)) => jobs.as_slice(),
-            Some(_) | None => &[],
-        };
-        jobs.iter().filter(|job| job.enabled && job.storage.as_ref() == Some(self.name))
+        jobs_to(seen, self.name).next().is_some()
     }
 
     /// Whether a guest refers to it. One whose configuration is unknown may, if it can hold disks.
