@@ -34,6 +34,7 @@ pub fn trials() -> Vec<Trial> {
         Trial::test("remedy for storages: a mount stays under a guest", guest_on_mount),
         Trial::test("remedy for storages: only idle mounts of a NAS guest end", idle_mounts),
         Trial::test("remedy for storages: a mount stays for backups", mount_for_backups),
+        Trial::test("remedy for storages: a mount that hooks end needs none", mount_with_hooks),
     ]
 }
 
@@ -192,5 +193,19 @@ fn mount_for_backups() -> Result<(), Failed> {
     add_rule(&mut story, json!({ "match": { "vmid": [110] }, "prefer": ["host2", "host1"] }));
     let remedy = warnings(&story, "needs_mismatch")?.remove(0).remedy;
     assert!(remedy.starts_with("host1 backs up to tank"), "{remedy}");
+    Ok(())
+}
+
+fn mount_with_hooks() -> Result<(), Failed> {
+    let hook = |disabled| json!({ "does": { "disable_storage": { "storage": "tank", "disabled": disabled } } });
+    let mut story = declared_backup_share();
+    story["settings"] = json!({ "hooks": { "detach": hook(true), "attach": hook(false) } });
+    merge(
+        &mut story["policy"]["hosts"]["host2"],
+        &json!({ "before_off": "detach", "after_on": "attach" }),
+    );
+
+    let found = warnings(&story, "needs_mismatch")?;
+    assert!(found.is_empty(), "{found:#?}");
     Ok(())
 }

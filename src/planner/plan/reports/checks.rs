@@ -14,7 +14,9 @@ use crate::facts::guests::pve_settings::startup_changes;
 use crate::facts::input::dependencies::are_declared;
 use crate::facts::input::identity::{guest_named, name_of};
 use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
-use crate::facts::storages::served::{awaits_hook, is_mounted, served_by_guest};
+use crate::facts::storages::served::{
+    awaits_hook, is_mounted, may_disable_storages, served_by_guest,
+};
 use crate::facts::usage::activity::use_settings;
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
@@ -128,8 +130,11 @@ pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked> {
     let guest = server.vmid;
     let host = &server.host;
-    let may_be_stopped = server.has_schedule()
-        || (!ctx.is_always_on(host) && server.rule.is_some_and(|rule| rule.otherwise.interrupts()));
+    let stops_with_host =
+        !ctx.is_always_on(host) && server.rule.is_some_and(|rule| rule.otherwise.interrupts());
+    // The hooks of its host may end the mounts before a sleep, but not at the end of its own hours.
+    let has_hook = ctx.policy.host(host).is_some_and(may_disable_storages);
+    let is_kept_by_mounts = server.has_schedule() || (stops_with_host && !has_hook);
 
     let mut found = Vec::new();
     for storage in server.served_storages() {
@@ -139,7 +144,7 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
         let hosts: Vec<_> = mounts.map(|mount| &mount.host).collect();
         if listed.is_empty() && !awaits_hook(ctx, storage) {
             found.push(blocked!("needs_mismatch/no_storage", guest, storage).part(storage));
-        } else if may_be_stopped && !hosts.is_empty() {
+        } else if is_kept_by_mounts && !hosts.is_empty() {
             found.push(mounted_elsewhere(ctx, server, storage, &hosts).part(storage));
         }
     }
