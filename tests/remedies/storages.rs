@@ -35,6 +35,7 @@ pub fn trials() -> Vec<Trial> {
         Trial::test("remedy for storages: only idle mounts of a NAS guest end", idle_mounts),
         Trial::test("remedy for storages: a mount stays for backups", mount_for_backups),
         Trial::test("remedy for storages: a mount that hooks end needs none", mount_with_hooks),
+        Trial::test("remedy for storages: it says that the server then stays on", user_with_hours),
     ]
 }
 
@@ -207,5 +208,21 @@ fn mount_with_hooks() -> Result<(), Failed> {
 
     let found = warnings(&story, "needs_mismatch")?;
     assert!(found.is_empty(), "{found:#?}");
+    Ok(())
+}
+
+fn user_with_hours() -> Result<(), Failed> {
+    let tank = json!([{ "name": "tank", "kind": "nfs", "shared": true, "served_by_guest": 210 }]);
+    let mut story = home(&tank, "host1", "tank");
+    let hours = json!([{ "from": "07:00", "to": "22:45" }]);
+    add_rule(&mut story, json!({ "match": { "vmid": [110] }, "run": hours }));
+
+    let remedy = warnings(&story, "storage_undeclared")?.remove(0).remedy;
+    assert!(remedy.contains("stays on all the time: guest 110 needs tank on host1"), "{remedy}");
+
+    add_rule(&mut story, policy_lines(&remedy)[0][0].clone());
+    story["ends"] = "Mon 23:40".into();
+    story["expect"] = json!([{ "at": "Mon 23:35", "on": ["host2"], "stopped": [110] }]);
+    problems_after(&story)?;
     Ok(())
 }

@@ -215,16 +215,26 @@ impl<'a> UndeclaredStorage<'a> {
             return format!("{declaration}{}", text!(CAUSES, "remedy/storage_hooks"));
         }
 
-        let mounting = self.idle_mounts(facts);
-        if mounting.is_empty() {
-            declaration
-        } else if let Some(step) =
+        if self.has_hooks(facts) {
+            return declaration;
+        }
+
+        // Once the server is declared, the mount of an always-on host keeps it on for ever.
+        let mounting = self.always_on_mounts(facts);
+        if let Some(step) =
             mounting.iter().find_map(|host| step_before_unmount(facts, self.name, host))
         {
-            format!("{declaration}. Its server then stays on all the time: {step}")
-        } else {
-            format!("{}. Then {declaration}", self.end_of_mounts(facts, &mounting))
+            return format!("{declaration}. Its server then stays on all the time: {step}");
         }
+
+        let may_be_used = mounting
+            .iter()
+            .flat_map(|host| facts.guests_on(host))
+            .any(|guest| self.may_be_used_by(facts.seen, guest));
+        if mounting.is_empty() || may_be_used {
+            return declaration;
+        }
+        format!("{}. Then {declaration}", self.end_of_mounts(facts, &mounting))
     }
 
     fn line_for_host(&self, facts: &Facts<'_>, is_backup_share: bool) -> String {
@@ -287,17 +297,6 @@ impl<'a> UndeclaredStorage<'a> {
         let storages: Vec<&str> =
             guest.served_storages().iter().chain(&missing).map(String::as_str).collect();
         format!("{place}: `{}`", written.serving(&storages))
-    }
-
-    /// The always-on hosts that mount it, if no guest there uses it and no hook disables it. Once
-    /// the server is declared, such a mount would keep it on for ever.
-    fn idle_mounts<'f>(&self, facts: &Facts<'f>) -> Vec<&'f HostName> {
-        let mounting = self.always_on_mounts(facts);
-        let is_used = mounting
-            .iter()
-            .flat_map(|host| facts.guests_on(host))
-            .any(|guest| self.may_be_used_by(facts.seen, guest));
-        if is_used || self.has_hooks(facts) { Vec::new() } else { mounting }
     }
 
     /// The commands that end the mounts of these hosts.
