@@ -36,6 +36,10 @@ pub fn trials() -> Vec<Trial> {
         Trial::test("remedy for storages: a mount stays for backups", mount_for_backups),
         Trial::test("remedy for storages: a mount that hooks end needs none", mount_with_hooks),
         Trial::test("remedy for storages: it says that the server then stays on", user_with_hours),
+        Trial::test(
+            "remedy for storages: a backup server in a guest is also woken",
+            backup_server_guest,
+        ),
     ]
 }
 
@@ -224,5 +228,29 @@ fn user_with_hours() -> Result<(), Failed> {
     story["ends"] = "Mon 23:40".into();
     story["expect"] = json!([{ "at": "Mon 23:35", "on": ["host2"], "stopped": [110] }]);
     problems_after(&story)?;
+    Ok(())
+}
+
+fn backup_server_guest() -> Result<(), Failed> {
+    let mut story = backups_to_nas("pbs");
+
+    let mut with_hours = story.clone();
+    let hours = json!([{ "from": "17:00", "to": "22:45" }]);
+    add_rule(&mut with_hours, json!({ "match": { "vmid": [210] }, "run": hours }));
+    let remedy = warnings(&with_hours, "storage_undeclared")?.remove(0).remedy;
+    assert!(!remedy.contains("for_backups"), "a wake would not start it: {remedy}");
+
+    let remedy = warnings(&story, "storage_undeclared")?.remove(0).remedy;
+    let [rule, policy] = &policy_lines(&remedy)[..] else { return Err(remedy.into()) };
+    add_rule(&mut story, rule[0].clone());
+    story["policy"]["policies"].as_array_mut().expect("the base has policies").push(policy.clone());
+
+    story["ends"] = "Tue 03:00".into();
+    story["expect"] = json!([
+        { "at": "Mon 23:35", "off": ["host2"] },
+        { "at": "Tue 02:00", "on": ["host2"], "running": [210] },
+    ]);
+    let problems = problems_after(&story)?;
+    assert!(problems.is_empty(), "{problems:#?}");
     Ok(())
 }

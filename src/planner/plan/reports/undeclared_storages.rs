@@ -206,10 +206,11 @@ impl<'a> UndeclaredStorage<'a> {
 
     fn fix(&self, facts: &Facts<'_>) -> String {
         let is_backup_share = self.is_backup_share(facts);
-        let declaration = match self.guest {
+        let line = match self.guest {
             Some(guest) => self.line_for_guest(facts, guest),
-            None => self.line_for_host(facts, is_backup_share),
+            None => self.line_for_host(facts),
         };
+        let declaration = format!("{line}{}", self.wake_for_backups(facts));
 
         if is_backup_share {
             return format!("{declaration}{}", text!(CAUSES, "remedy/storage_hooks"));
@@ -237,28 +238,33 @@ impl<'a> UndeclaredStorage<'a> {
         format!("{}. Then {declaration}", self.end_of_mounts(facts, &mounting))
     }
 
-    fn line_for_host(&self, facts: &Facts<'_>, is_backup_share: bool) -> String {
+    /// The policy that wakes the server for the backups to it, if that is missing. A guest with
+    /// hours of its own would not be started by it.
+    fn wake_for_backups(&self, facts: &Facts<'_>) -> Text {
         let UndeclaredStorage { host, name: storage, config, .. } = *self;
-        let is_for_backups = is_backup_share || config.is_pbs();
-
-        let lacks_wake = is_for_backups
+        let lacks_wake = (self.is_backup_share(facts) || config.is_pbs())
             && self.has_job(facts.seen)
+            && facts.may_sleep(host)
+            && self.guest.is_none_or(|guest| !guest.has_schedule())
             && !facts.policy.is_on_for_backups(host, storage);
-        let wake = if lacks_wake {
+        if lacks_wake {
             text!(CAUSES, "remedy/wake_for_backups", host, storage)
         } else {
             Text::default()
-        };
+        }
+    }
 
+    fn line_for_host(&self, facts: &Facts<'_>) -> String {
+        let host = self.host;
         let declared = facts.policy.host(host).map_or(&[][..], |settings| &settings.serves);
         let missing = self.with_others_of_server(facts, |other| {
             (!is_declared_by(facts.policy, host, other.name)).then(|| other.entry_for_host(facts))
         });
         let line = Serves::line(declared.iter().cloned().chain(missing));
         if declared.is_empty() {
-            format!("add `{line}` to {host} in its policy{wake}")
+            format!("add `{line}` to {host} in its policy")
         } else {
-            format!("replace `serves` of {host} in its policy with `{line}`{wake}")
+            format!("replace `serves` of {host} in its policy with `{line}`")
         }
     }
 
