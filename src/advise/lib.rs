@@ -18,6 +18,7 @@ mod home;
 pub mod hosts;
 mod hours;
 mod jobs;
+pub mod mounts;
 pub mod needs;
 pub mod prices;
 pub mod proposal;

@@ -23,6 +23,7 @@ use spot_story::play::{CompletedTurn, Hooks, Pace, Scenario, ScenarioEvent, Simu
 
 use super::home::Home;
 use super::jobs::longest_backup;
+use super::mounts::{MountFix, OtherMounts};
 use super::prices::link_speed;
 use super::proposal::after_choices;
 use super::votes;
@@ -321,14 +322,13 @@ fn assume_about_ceph(world: &mut Value, policy: &Policy, assumed: &mut Vec<Strin
 
 /// Tells the copy which guests serve its storages, and which hosts still mount them.
 fn add_storage_servers(world: &mut Value, home: &Home, advice: &WholeAdvice) {
-    let mounts_to_end = advice.mounts_to_end(home);
+    let other_mounts = advice.other_mounts(home);
     for storage in items_of(world, "storages") {
         let server = storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
-        // The owner is assumed to have restricted the storage to the host of its server.
-        if let Some((_, host, _)) =
-            mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
-        {
-            storage["hosts"] = json!([host]);
+        // The owner is assumed to have restricted the storage as advised.
+        let mounts = other_mounts.iter().find(|mounts| storage["name"] == mounts.storage);
+        if let Some(OtherMounts { fix: MountFix::Restrict { hosts, .. }, .. }) = mounts {
+            storage["hosts"] = json!(hosts);
         }
         if let Some(server) = server {
             storage["served_by_guest"] = json!(server);

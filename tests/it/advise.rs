@@ -509,6 +509,25 @@ tokens:";
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn a_share_is_not_taken_from_a_host_whose_guest_has_a_disk_there() {
+    let guests = "
+  - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }
+  - { vmid: 111, kind: vm, name: photos, host: host1, onboot: true, disks: [{ storage: tank }] }
+tokens:";
+    let tank = "zfspool }, { name: tank, kind: nfs, shared: true, served_by_guest: 110 }]";
+    let home = Home::without_policy(
+        &without_gpu().replace("\ntokens:", guests).replace("zfspool }]", tank),
+        SPEED,
+    );
+
+    let advice = advise(&home, &["--yes", "--choose", "truenas=stop"]).to_string();
+
+    assert!(!advice.contains("pvesm set"), "{advice}");
+    assert!(advice.contains("Guest 111 needs tank on host1"), "{advice}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_history_too_short_to_show_habits_gets_a_door() {
     let player = "
   - vmid: 112

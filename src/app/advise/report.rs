@@ -72,8 +72,7 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
                 .map(|command| (group.host.clone(), command.clone())),
         );
     }
-    commands
-        .extend(advice.mounts_to_end(home).into_iter().map(|(_, host, command)| (host, command)));
+    commands.extend(advice.unmount_commands(home));
     commands.extend(advice.startup_commands(home));
     commands.extend(
         review

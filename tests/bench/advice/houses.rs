@@ -159,7 +159,7 @@ impl House {
         let home = read_home(self.world(now(), &[]), here.clone()).await;
         let advice = accepted_advice(&home);
 
-        let mounts = advice.mounts_to_end(&home).into_iter().map(|(.., command)| command);
+        let mounts = advice.unmount_commands(&home).into_iter().map(|(_, command)| command);
         let startup = advice.startup_commands(&home).into_iter().map(|(_, command)| command);
         let commands: Vec<_> = mounts.chain(startup).collect();
         let world = self.world(now() - WARM_UP, &commands);
