@@ -234,10 +234,12 @@ impl<'s> Announcement<'s> {
 
     fn severity(&self) -> Severity {
         // A power-off that a scrub or a lasting block holds up is probably far off. Any other block
-        // may end at any moment, so the power-off is announced as if it were not blocked.
-        let waits_long = self
-            .delay()
-            .is_some_and(|block| block.code == BlockCode::ZfsScan || block.code.is_lasting());
+        // may end at any moment, so the power-off is announced as if it were not blocked. That is
+        // also true of a needed guest, because its user may stop.
+        let waits_long = self.delay().is_some_and(|block| {
+            block.code == BlockCode::ZfsScan
+                || (block.code.is_lasting() && block.code != BlockCode::GuestNeeded)
+        });
         let may_cut_off_work = if waits_long {
             self.interrupted_guests().any(|guest| guest.in_use.is_some())
         } else {

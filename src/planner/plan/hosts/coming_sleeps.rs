@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
-use spot_model::{HostName, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 
 use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
@@ -15,16 +15,18 @@ use crate::facts::hosts::sender;
 use crate::facts::usage::activity::{awaits_first_measurement, use_state};
 use crate::facts::usage::load::SPIKES_DELAY_AT_MOST;
 use crate::facts::usage::waits;
-use crate::facts::{Blocked, Blocker, Facts, PlanResult};
+use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::tasks::has_only_brief_tasks;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
+use crate::plan::constraints::needed::{Dependent, Interruption, dependents, is_unneeded};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::awaited_guests;
 use crate::plan::placement::postponement::is_next_sleep_overridden;
+use crate::plan::placement::staying::cannot_migrate;
 use crate::reasons::{DesiredState, Reason, ReasonSource, desires};
 
 /// The power-off after a use is announced this far ahead.
@@ -189,6 +191,7 @@ fn judge_sleep(
     // command of the owner.
     let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
     blockers.extend(may_go_off(ctx, host, settings, &afterwards).err());
+    blockers.extend(no_guest_is_needed_elsewhere(ctx, host, end).err());
     blockers.extend(backup_soon_at(ctx, host, end));
     blockers.extend(may_try_again(ctx, host).err());
     blockers.extend(may_drain_again(ctx, host).err());
@@ -218,6 +221,32 @@ fn judge_sleep(
         return Some(ComingSleep { asked_at: Some(asked_at), ..previous });
     }
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
+}
+
+/// Blocks if a guest on another host will run beyond `end`, and depends on one that cannot leave
+/// `host` without an interruption. Batch work does not count, because it is stopped first.
+fn no_guest_is_needed_elsewhere(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    end: Timestamp,
+) -> PlanResult {
+    let stops_in_time = |user: Guest<'_>| {
+        let own_end = user.own_window_open_at(ctx.now).and_then(|window| window.closes);
+        let host_end = ctx.desired_state(&user.host).and_then(DesiredState::until);
+        user.host == *host
+            || own_end.is_some_and(|at| at <= end)
+            || (user.may_sleep_with_host() && host_end.is_some_and(|at| at <= end))
+    };
+    let goes_first = |dependent: Dependent<'_>| match dependent {
+        Dependent::Guest(user) => stops_in_time(user) || user.preemptible(),
+        Dependent::DiskUser(user) => stops_in_time(user),
+        Dependent::Host(_) => true,
+    };
+
+    ctx.running_on(host)
+        .filter(|guest| dependents(ctx, *guest).any(|user| !stops_in_time(user)))
+        .filter(|guest| guest.kind == GuestKind::Ct || cannot_migrate(ctx, *guest))
+        .try_for_each(|guest| is_unneeded(ctx, guest, Interruption::Drain, &goes_first))
 }
 
 /// The hosts that a window, a booking or upkeep will keep on `at` that time, as things stand.
