@@ -15,8 +15,7 @@ use crate::detect::really_runs;
 use crate::facts::GuestPhase;
 use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
 use crate::facts::input::dependencies::Dependencies;
-use crate::facts::input::storage_servers::StorageServers;
-use crate::facts::input::view::is_pbs;
+use crate::facts::input::storage_servers::{StorageServers, is_pbs};
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{GuestUse, ImmobileGuest, Plan};
 

@@ -13,8 +13,6 @@ use spot_model::{HostName, Mac, Neighbours, Observation, ObservedStorage, Storag
 use spot_policy::{GuestTraits, Policy, Serves};
 
 use super::identity::{Bearer, Claim, Service, macs_of, name_of};
-use super::view::is_pbs;
-use crate::facts::{Facts, Guest};
 use crate::ledger::Ledger;
 
 /// PVE reports a storage as inactive within this time after its server has stopped.
@@ -129,11 +127,12 @@ pub fn is_declared_by(policy: &Policy, host: &HostName, storage: &str) -> bool {
     served.any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
 }
 
-/// Whether the `serves` of any host or guest lists `storage`. A rule that applies to no guest, for
-/// example because an earlier one matches, protects nothing.
-pub fn is_declared(facts: &Facts<'_>, storage: &str) -> bool {
-    facts.policy.hosts().keys().any(|host| is_declared_by(facts.policy, host, storage))
-        || facts.guests().flat_map(Guest::served_storages).any(|name| name == storage)
+/// Whether the storage with this `name` is on a Proxmox Backup Server.
+pub fn is_pbs(seen: &Observation, name: &str) -> bool {
+    seen.storages
+        .iter()
+        .filter(|storage| storage.name == name)
+        .any(|storage| storage.kind.as_deref() == Some("pbs"))
 }
 
 /// Whether `storage` has a server, known or not.

@@ -14,7 +14,7 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, Sch
 
 use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
-use super::storage_servers::StorageServers;
+use super::storage_servers::{StorageServers, is_pbs};
 use crate::facts::GuestPhase;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
@@ -184,14 +184,6 @@ impl Deref for Guest<'_> {
     fn deref(&self) -> &ObservedGuest {
         self.seen
     }
-}
-
-/// Whether the storage with this `name` is on a Proxmox Backup Server.
-pub fn is_pbs(seen: &Observation, name: &str) -> bool {
-    seen.storages
-        .iter()
-        .filter(|storage| storage.name == name)
-        .any(|storage| storage.kind.as_deref() == Some("pbs"))
 }
 
 struct Windows<'a> {

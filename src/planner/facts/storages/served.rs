@@ -4,10 +4,18 @@
 use spot_model::{BackupJob, HostName, Observation, ObservedStorage, Question};
 use spot_policy::{BusyWhen, HostSettings, Serves};
 
+use crate::facts::input::storage_servers::is_declared_by;
 use crate::facts::{Facts, Guest};
 
 /// Network file systems: a host that has them mounted hangs when their server is off.
 pub const MOUNTED: [&str; 2] = ["nfs", "cifs"];
+
+/// Whether the `serves` of any host or guest lists `storage`. A rule that applies to no guest, for
+/// example because an earlier one matches, protects nothing.
+pub fn is_declared(facts: &Facts<'_>, storage: &str) -> bool {
+    facts.policy.hosts().keys().any(|host| is_declared_by(facts.policy, host, storage))
+        || facts.guests().flat_map(Guest::served_storages).any(|name| name == storage)
+}
 
 /// Whether `storage` may be disabled only until the `after_on` hooks of its server have run.
 pub fn awaits_hook(facts: &Facts<'_>, storage: &str) -> bool {

@@ -7,7 +7,8 @@ use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
-use crate::facts::input::storage_servers::{Server, is_declared};
+use crate::facts::input::storage_servers::Server;
+use crate::facts::storages::served::is_declared;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::own_hours::{OwnReason, own_reasons};

@@ -10,10 +10,10 @@ use spot_policy::{BusyWhen, EvidencePolicy, Serves};
 use crate::facts::guests::own_rule::place_of_rule;
 use crate::facts::guests::pve_settings::restrict_storage;
 use crate::facts::input::storage_servers::{
-    Certainty, Clue, Server, StorageServer, is_declared, is_declared_by, is_on_network,
+    Certainty, Clue, Server, StorageServer, is_declared_by, is_on_network,
 };
 use crate::facts::storages::mounts::{jobs_to, step_before_unmount};
-use crate::facts::storages::served::{MOUNTED, may_switch_storages};
+use crate::facts::storages::served::{MOUNTED, is_declared, may_switch_storages};
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
 
