@@ -7,7 +7,8 @@ use spot_planner::status::Problem;
 use super::never_idle::problems_after;
 use super::reading::{merge, policy_lines};
 
-/// host2 sleeps at 23:00 with the NAS, guest 210.
+/// host2 sleeps at 23:00 with the NAS, guest 210. A host that is found running stays on for four
+/// hours, so the story begins before 19:00.
 const BASE: &str = r#"
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host3, state: off }]
@@ -19,7 +20,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   guests: [{ match: { any: true }, otherwise: shutdown }]
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
-begins: Mon 22:00
+begins: Mon 18:00
 events: []
 ends: Mon 22:30
 expect: [{ at: "Mon 22:20", on: [host2] }]
