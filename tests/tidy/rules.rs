@@ -354,6 +354,11 @@ fn files_of_a_folder_have_no_circular_imports() {
     folders.insert("service/problems".into());
     let groups = ["constraints", "guests", "hosts", "placement", "reports"];
     folders.extend(groups.map(|group| format!("planner/plan/{group}")));
+    let subjects = sources
+        .iter()
+        .filter_map(|source| source.path.parent()?.strip_prefix("src").ok())
+        .filter(|folder| folder.parent() == Some(Path::new("planner/facts")));
+    folders.extend(subjects.map(|folder| folder.display().to_string()));
 
     let mut broken = Vec::new();
     for folder in folders {
