@@ -256,8 +256,8 @@ fn next_step(
     let mut reservations_with_drain = reservations.clone();
     let drain = drain(ctx, &mut reservations_with_drain, host);
     if drain.requests.is_none() && !drain.objections.is_empty() {
-        let guest_stays =
-            ctx.drained_by_command(host) || drain.objections.iter().any(Blocker::is_lasting);
+        let guest_stays = ctx.drained_by_command(host)
+            || (drain.objections.iter().any(Blocker::is_lasting) && !hooks_left_mount(ctx, host));
         let step = if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits };
         return (StageOutput::objections(&drain.objections), step);
     }
@@ -283,6 +283,14 @@ fn next_step(
         StageOutput::moving(Move::PowerOff(host.clone()), because, vec![request])
     };
     (output, PowerOffStep::Goes)
+}
+
+/// Whether the `before_off` hooks of `host` have run, and a share of one of its guests is still
+/// mounted elsewhere. Giving the sleep up at once would only run the hooks again. So it waits until
+/// it is declined, as it does for a share of the host itself.
+fn hooks_left_mount(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger.host(host).prepares_sleep()
+        && ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
 }
 
 fn step_during_hook(host: &HostName, run: &HookRun) -> (StageOutput, PowerOffStep) {
