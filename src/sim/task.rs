@@ -439,7 +439,7 @@ impl World {
             TaskAction::Nothing | TaskAction::Backup { .. } => {}
             TaskAction::Migrate { .. } => self.begin_migration(id, vmid),
             TaskAction::Start | TaskAction::Stop | TaskAction::ShutDown { .. }
-                if self.is_migrating(vmid) =>
+                if self.is_migrating_from(vmid, &task.host) =>
             {
                 let file = format!("/var/lock/qemu-server/lock-{vmid}.conf");
                 let text = format!("can't lock file '{file}' - got timeout");
@@ -468,10 +468,10 @@ impl World {
         }
     }
 
-    /// A migration holds the guest's lock file from the start.
-    fn is_migrating(&self, guest: Vmid) -> bool {
+    /// A migration holds the guest's lock file from the start. That file is local to its source.
+    fn is_migrating_from(&self, guest: Vmid, source: &HostName) -> bool {
         let moves = |task: &Task| matches!(task.action, TaskAction::Migrate { .. });
-        self.tasks.values().any(|task| task.guest == Some(guest) && task.running() && moves(task))
+        self.running_tasks(source).any(|task| task.guest == Some(guest) && moves(task))
     }
 
     /// Carries out one step of a task, unless the task or its host is gone.
