@@ -32,9 +32,22 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
         "planner",
         &["jiff", "schemars", "serde", "serde_json", "spot-messages", "spot-model", "spot-policy"],
     ),
-    ("model", &["jiff", "schemars", "serde", "spot-messages", "spot-yaml", "thiserror"]),
+    (
+        "model",
+        &[
+            "hex",
+            "ipnet",
+            "jiff",
+            "schemars",
+            "serde",
+            "similar",
+            "spot-messages",
+            "spot-yaml",
+            "thiserror",
+        ],
+    ),
     ("messages", &["jiff", "schemars", "serde"]),
-    ("yaml", &["jiff", "saphyr-parser", "strsim"]),
+    ("yaml", &["encoding_rs", "jiff", "saphyr-parser", "strsim"]),
     (
         "policy",
         &[
@@ -46,6 +59,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
             "spot-messages",
             "spot-model",
             "spot-yaml",
+            "wildmatch",
         ],
     ),
 ];
