@@ -42,7 +42,6 @@ codes! {
         HostProcessor "host_processor"
         HostReady "host_ready"
         HostUp "host_up"
-        HostWanted "host_wanted"
         InventorySeen "inventory_seen"
         LeaseEnded "lease_ended"
         LeaseGranted "lease_granted"

@@ -35,7 +35,6 @@ mod inventory;
 pub mod known_tasks;
 pub mod learned;
 mod lease;
-pub mod legacy;
 mod links;
 mod maintenance;
 mod moved_requests;
@@ -183,7 +182,7 @@ pub struct Ledger {
     pub test_wakes: BTreeMap<HostName, Timestamp>,
     /// When the power last returned after an outage.
     pub power_back: Option<Timestamp>,
-    /// When that outage began. Older snapshots do not have this.
+    /// When that outage began.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub power_cuts: Option<PowerCuts>,
     /// The leases as the safety check counts them, independently of the hosts' records.

@@ -15,6 +15,7 @@
 mod error;
 mod history;
 mod lock;
+mod migrations;
 mod problems;
 mod replay;
 mod schema;
@@ -186,6 +187,7 @@ impl Journal {
         let mut journal = Journal { connection, lock: None, place, file: None, cluster };
         journal.connection.busy_timeout(BUSY_TIMEOUT).map_err(|fault| journal.fault(fault))?;
         journal.recognise()?;
+        journal.convert_for_reading()?;
 
         journal.cluster = journal
             .connection

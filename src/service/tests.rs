@@ -383,7 +383,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
 #[tokio::test]
 async fn a_renamed_host_stays_frozen() {
     let mut home = Fixture::started(Mode::Act).await;
-    home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into(), keeps_drain: true }]);
+    home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into() }]);
     let renamed = POLICY.replace("host3: { tier: high,", "desk: { node: host3, tier: high,");
     let mut seen = home.service.backend.observe(&[]).await;
     let observed = seen.hosts.remove(&HostName::from("host3")).unwrap();
@@ -1004,7 +1004,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     let print = policy.host(&host).unwrap().wake_fingerprint();
     let proven = Entry::WakeProven { host: host.clone(), print };
     let by = || "anna".to_owned();
-    let frozen = Entry::Frozen { host: host.clone(), by: by(), keeps_drain: true };
+    let frozen = Entry::Frozen { host: host.clone(), by: by() };
     let drained = Entry::DrainRequested { host: host.clone(), by: by(), command: None };
     let proving = Entry::TestWakeRequested { host: host.clone(), by: by() };
     let is_manual = Entry::HostUp {

@@ -506,6 +506,25 @@ fn the_missed_sleeps_and_hook_times_of_version_0_11_0_are_kept() {
     assert!(!remedy.contains("cpu: 27%") && remedy.contains("`spot why host2`"), "{remedy}");
 }
 
+#[test]
+fn what_version_0_12_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("10-defaults");
+
+    let expected = [
+        "host1 is awake: always_on",
+        "host3 is resting: lease_rest",
+        "host3 rest for root until 2030-01-10T10:20:28.39540841Z",
+        "host4 is awake: at_work",
+        "host5 is resting: nothing",
+        "guest 300 will be started again: shut_down",
+    ];
+    assert_in_force(expected.into_iter(), &status, &ledger);
+
+    let booking = "host5 on for root from 2030-01-12T14:00:00Z until 2030-01-12T18:00:00Z";
+    assert_eq!(booked(&status), [booking]);
+    assert!(status.hosts.iter().skip(1).all(|host| host.proven));
+}
+
 fn started_on_request(status: &Status) -> Vec<u32> {
     status
         .guests

@@ -593,11 +593,7 @@ impl Bundle {
             stays_off: false,
         }));
 
-        entries.extend(frozen.iter().map(|host| Entry::Frozen {
-            host: host.clone(),
-            by: by(),
-            keeps_drain: true,
-        }));
+        entries.extend(frozen.iter().map(|host| Entry::Frozen { host: host.clone(), by: by() }));
         entries.extend(draining.iter().map(|host| Entry::DrainRequested {
             host: host.clone(),
             by: by(),

@@ -1,10 +1,6 @@
 //! The side effects of an entry on hosts, leases and guests. They are worked out once, when the
 //! entry is written, and are stored with it.
 //!
-//! Old journals have entries without stored effects, and those get their effects here when they are
-//! read. So a changed rule must still give the same result for them; the journals in `tests/` check
-//! that.
-//!
 //! **Does not know:** the observation; the entry already says who did what.
 
 use std::time::Duration;

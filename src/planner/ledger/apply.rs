@@ -308,15 +308,7 @@ impl Ledger {
             | Entry::QuorumChecked { .. }
             | Entry::ProblemRaised { .. }
             | Entry::ConfigReloaded { .. }
-            | Entry::RestInVain { .. } => {}
-            // These entries of schema 1 are translated when they are read, and appear only in the
-            // history.
-            Entry::LeaseFollowed { .. }
-            | Entry::GuestAsked { .. }
-            | Entry::GuestAskOver { .. }
-            | Entry::HostWanted { .. }
-            | Entry::GuestStartedLate { .. }
-            | Entry::GuestUnlisted { .. } => {}
+            | Entry::Note { .. } => {}
         }
 
         Ok(())
@@ -330,7 +322,6 @@ impl Ledger {
                 record.came_up = Some(came_up);
                 record.woken = woken;
             }
-            Effect::Pause(..) => {}
             Effect::Leases(host, leases) => {
                 let record = self.host_mut(&host);
                 record.was_asked_for |= !leases.is_empty();

@@ -13,7 +13,6 @@ use super::guest::{BroughtUp, RunOrigin};
 use super::host::OffRecord;
 use super::lease::Lease;
 use super::out_of_reach::BeforeLoss;
-use super::pause::Pause;
 
 /// One further change to the ledger. A variant carries the new value, not a rule to compute it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,8 +22,6 @@ pub enum Effect {
     /// When a host came up, and whether `spot` woke it.
     #[serde(rename = "came")]
     CameUp(HostName, Timestamp, bool),
-    /// Only in journals up to schema 5, for a manual shutdown. `Off` says the same.
-    Pause(HostName, Option<Pause>),
     Leases(HostName, Vec<Lease>),
     /// The config_version with which a host left.
     LeftWith(HostName, Option<u64>),

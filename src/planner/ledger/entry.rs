@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use spot_messages::problems::Severity;
 use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::door::Caller;
@@ -323,26 +323,6 @@ pub enum Entry {
         host: HostName,
         why: String,
     },
-    /// Only in journals of schema 1.
-    LeaseFollowed {
-        guest: Vmid,
-        from: HostName,
-        to: HostName,
-    },
-    /// Only in journals of schema 1; now a lease for a guest.
-    GuestAsked {
-        guest: Vmid,
-        kind: GuestKind,
-        name: Option<String>,
-        host: HostName,
-        until: Timestamp,
-        by: String,
-    },
-    /// Only in journals of schema 1.
-    GuestAskOver {
-        guest: Vmid,
-        why: String,
-    },
     #[serde(rename = "emptying_asked")]
     DrainRequested {
         host: HostName,
@@ -361,9 +341,6 @@ pub enum Entry {
     Frozen {
         host: HostName,
         by: String,
-        /// Until 0.2.0 a freeze ended a drain, and its entries keep that meaning.
-        #[serde(default, skip_serializing_if = "is_default")]
-        keeps_drain: bool,
     },
     #[serde(rename = "thawed")]
     Unfrozen {
@@ -389,7 +366,6 @@ pub enum Entry {
         first_look: bool,
         /// According to its last report the host never stopped, and only its membership was
         /// interrupted. The report may be old: the host's own next answer decides.
-        #[serde(default)]
         same_boot: bool,
     },
     /// A plug that was switched off for a wake has been seen on again.
@@ -503,14 +479,6 @@ pub enum Entry {
         host: HostName,
         since: Timestamp,
     },
-    /// Only in journals of schema 1.
-    HostWanted {
-        host: HostName,
-        because: String,
-        /// The reason was a window, whatever happened to a lease.
-        #[serde(default)]
-        window: bool,
-    },
     /// The host was silent before the first wake-up packet and booted after it.
     WakeProven {
         host: HostName,
@@ -558,26 +526,16 @@ pub enum Entry {
         from: HostName,
         to: HostName,
         /// The bytes that the migration transferred.
-        #[serde(default)]
         bytes: Option<u64>,
         /// The duration of its task.
-        #[serde(default)]
         seconds: Option<u64>,
         /// How many other migrations from or to either host ran at the same time.
-        #[serde(default)]
         beside: u32,
     },
     /// A VM migrated live to a host where an earlier one had died.
     GuestSurvived {
         guest: Vmid,
         host: HostName,
-    },
-    /// Only in journals of schema 1; now a lease.
-    GuestStartedLate {
-        guest: Vmid,
-        host: HostName,
-        #[serde(default)]
-        started: Option<Timestamp>,
     },
     /// After a live migration by `spot`, PVE could not resume the VM.
     GuestLeftPaused {
@@ -609,7 +567,6 @@ pub enum Entry {
         host: HostName,
         how: StopCause,
         /// The guests that ran on its host together with it.
-        #[serde(default)]
         beside: BTreeSet<Vmid>,
         /// Why it was stopped instead of being migrated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -638,12 +595,11 @@ pub enum Entry {
     #[serde(rename = "guest_back")]
     GuestRunning {
         guest: Vmid,
-        #[serde(deserialize_with = "without_it_runs")]
         why: String,
         /// A person or a program started it.
         #[serde(default, skip_serializing_if = "is_default")]
         by_others: bool,
-        /// The host on which it runs; `None` in journals of schema 1.
+        /// The host on which it runs, if that was recorded.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         host: Option<HostName>,
     },
@@ -732,10 +688,6 @@ pub enum Entry {
     GuestGone {
         guest: Vmid,
     },
-    /// Only in journals of schema 1.
-    GuestUnlisted {
-        guest: Vmid,
-    },
     /// Facts that PVE forgets 5 minutes after the guest's host went off.
     GuestKnown {
         guest: Vmid,
@@ -790,7 +742,7 @@ pub enum Entry {
         version: u64,
         votes: u32,
         cast: bool,
-        /// Whether a majority is always quorate; older entries do not say.
+        /// Whether a majority is always quorate, if that is known.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         plain_majority: Option<bool>,
     },
@@ -862,16 +814,10 @@ pub enum Entry {
         host: HostName,
         why: String,
     },
-    /// Only in journals from before there was `PowerOffDeclined`.
-    RestInVain {
-        host: HostName,
-        why: String,
-    },
     /// The clock is not synchronised, or most other machines have another time.
     ClockStepped {
         /// How far it is ahead of the hosts; zero if they do not contradict it.
         seconds: i64,
-        #[serde(default)]
         trusted_until: Option<Timestamp>,
     },
     ClockCorrected {
@@ -928,8 +874,8 @@ pub enum Entry {
         id: OperationId,
         event: OperationEvent,
     },
-    /// Written together with the intent to power off a member of a cluster. Machines, standalone
-    /// hosts and journals before schema 10 have none.
+    /// Written together with the intent to power off a member of a cluster. Machines and
+    /// standalone hosts have none.
     QuorumChecked {
         id: OperationId,
         host: HostName,
@@ -952,7 +898,7 @@ pub enum Entry {
         code: BlockCode,
         host: Option<HostName>,
         guest: Option<Vmid>,
-        /// As last reported; empty in older entries.
+        /// As last reported, if that is known.
         #[serde(default, skip_serializing_if = "String::is_empty")]
         sentence: String,
     },
@@ -1008,6 +954,14 @@ pub enum Entry {
         /// The keys that have changed.
         changes: Vec<String>,
     },
+
+    /// An entry of a kind that is no longer written. Only the history reads it.
+    Note {
+        who: String,
+        sentence: String,
+        /// The history shows it only among the details.
+        is_step: bool,
+    },
 }
 
 /// A run that the hook script of another guest began.
@@ -1018,12 +972,6 @@ pub enum ScriptRun {
     DueBack,
     /// The guest stays off once `spot` has stopped it for its host.
     Unrequested,
-}
-
-/// Drops the reason `it runs` of older journals, because the sentence says that anyway.
-fn without_it_runs<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
-    let why = String::deserialize(from)?;
-    Ok(if why == "it runs" { String::new() } else { why })
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {

@@ -73,7 +73,6 @@ pub struct Failure {
     pub at: Timestamp,
     pub because: Option<String>,
     /// The host to which a guest was to move, if the failure depends on that host.
-    #[serde(default)]
     pub to: Option<HostName>,
 }
 

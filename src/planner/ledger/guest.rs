@@ -311,8 +311,7 @@ impl GuestRecord {
         }
     }
 
-    /// Records that the guest was seen to run. Entries of schema 1 name no `host`; then it is still
-    /// on its last one.
+    /// Records that the guest was seen to run. Without a `host`, it is still on its last one.
     pub(super) fn started(&mut self, at: Timestamp, host: Option<&HostName>, by_others: bool) {
         self.started_manually = by_others;
         self.resumed_for_backup = self.runs_for_backup();

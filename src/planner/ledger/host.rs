@@ -22,11 +22,11 @@ use super::entry::{BootCause, Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::hooks::HookRecord;
 use super::learned::{ExpectedWake, keep_sample};
-use super::lease::{BY_HAND, Lease};
+use super::lease::Lease;
 use super::off_booking::OffBooking;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
-use super::pause::{Pause, PausedBy, one_or_many};
+use super::pause::{Pause, PausedBy};
 use super::undo_log::UndoLog;
 use super::upkeep::UpkeepRecord;
 use super::wake_card::WakeCardRecord;
@@ -49,7 +49,6 @@ pub struct OffRecord {
     pub at: Timestamp,
     pub by: LeaveCause,
     /// When it had left the cluster; with guests that stop slowly that is minutes later.
-    #[serde(default)]
     pub gone: Option<Timestamp>,
     /// The host was shut down manually while the cluster lost its quorum. It counts as lost until
     /// the majority has seen it leave.
@@ -118,7 +117,6 @@ pub struct HostRecord {
     /// The leases that somebody other than their holder ended most recently.
     pub ended: Vec<EndedLease>,
     /// The pauses of its schedule: one for each author, the newest last.
-    #[serde(alias = "pause", deserialize_with = "one_or_many")]
     pub pauses: Vec<Pause>,
     /// When the last pause with a named end ran out.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -129,7 +127,6 @@ pub struct HostRecord {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub drains: Vec<DrainCommand>,
     /// Set once the manual shutdown that is recorded in `off` no longer keeps the host off.
-    /// It must always be serialized: `legacy::read` recognizes older snapshots by its absence.
     pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
     #[serde(rename = "mark")]
@@ -415,8 +412,6 @@ impl HostRecord {
         self.note_lapsed_leases(at, entry);
 
         match entry {
-            // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
-            Entry::LeaseOrPause { wants: Wants::Off, by, .. } if by == BY_HAND => {}
             Entry::LeaseOrPause { wants: Wants::Off, until, by, tag, restored_since, .. } => {
                 let pause = Pause {
                     by: PausedBy::from(by.clone()),
@@ -452,16 +447,11 @@ impl HostRecord {
                     booking.by != *by || booking.since != *from || booking.guest != *guest
                 });
             }
-            Entry::ScheduleResumed { only, .. } if !self.pauses.is_empty() => {
-                self.resume_schedule(at, only.as_ref());
-            }
-            // Up to schema 5, the end of a manual shutdown had no entry of its own.
-            Entry::ScheduleResumed { .. } | Entry::ShutdownEnded { .. } => {
-                self.shutdown_ended = true;
-            }
+            Entry::ScheduleResumed { only, .. } => self.resume_schedule(at, only.as_ref()),
+            Entry::ShutdownEnded { .. } => self.shutdown_ended = true,
 
             Entry::DrainRequested { by, command, .. } => self.add_drain(at, by, *command),
-            Entry::Frozen { by, keeps_drain, .. } => self.freeze(at, by, *keeps_drain),
+            Entry::Frozen { by, .. } => self.freeze(at, by),
             Entry::RebootExpected { by, .. } => self.rebooted_by = Some(by.clone()),
             Entry::RebootNoLongerExpected { .. } => self.rebooted_by = None,
             Entry::DrainReleased { only: Some(command), .. } => self.remove_drain(*command),
@@ -664,8 +654,7 @@ impl HostRecord {
         if pause.command.is_some() || is_restored {
             self.pauses.retain(|earlier| earlier.by != pause.by);
         } else {
-            // A pause without a command replaces all others. Either `spot` itself made it, or it is
-            // from schema 6 or earlier, where a host had only one pause.
+            // A pause that `spot` itself has made replaces all others.
             self.pauses.clear();
         }
         self.pauses.push(pause);

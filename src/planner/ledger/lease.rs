@@ -38,7 +38,7 @@ impl std::fmt::Display for CommandNumber {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CommandTag {
-    /// `None` if no command made it, and up to schema 6.
+    /// `None` if no command made it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<CommandNumber>,
     /// The beginning of the booking that has become this lease.

@@ -1,7 +1,7 @@
 //! A pause of a host's schedule, and who caused it.
 
 use jiff::Timestamp;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use super::lease::{BY_HAND, CommandNumber};
 
@@ -67,19 +67,4 @@ impl Pause {
     pub fn number(&self) -> CommandNumber {
         self.command.unwrap_or(CommandNumber::at(self.since))
     }
-}
-
-/// Up to schema 6, a host had one pause at most.
-pub(super) fn one_or_many<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Pause>, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged)]
-    enum Stored {
-        Many(Vec<Pause>),
-        One(Option<Pause>),
-    }
-
-    Ok(match Stored::deserialize(from)? {
-        Stored::Many(pauses) => pauses,
-        Stored::One(pause) => pause.into_iter().collect(),
-    })
 }

@@ -35,12 +35,10 @@ impl Entry {
                 }
             }
             Entry::Begun { purpose, .. } => purpose.host().to_string(),
-            Entry::GuestAsked { guest, .. }
-            | Entry::GuestAskOver { guest, .. }
-            | Entry::GuestStopRequested { guest, .. }
+            Entry::Note { who, .. } => who.clone(),
+            Entry::GuestStopRequested { guest, .. }
             | Entry::GuestMoved { guest, .. }
             | Entry::GuestSurvived { guest, .. }
-            | Entry::GuestStartedLate { guest, .. }
             | Entry::GuestLeftPaused { guest, .. }
             | Entry::GuestHarmed { guest, .. }
             | Entry::GuestHarmDropped { guest, .. }
@@ -61,7 +59,6 @@ impl Entry {
             | Entry::GuestRunning { guest, .. }
             | Entry::GuestLeftAlone { guest, .. }
             | Entry::GuestGone { guest }
-            | Entry::GuestUnlisted { guest }
             | Entry::GuestKnown { guest, .. }
             | Entry::GuestCards { guest, .. }
             | Entry::GuestStateStorage { guest, .. }
@@ -82,6 +79,7 @@ impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sentence = match self {
             Entry::Started { version, mode, .. } => service::started(version, mode),
+            Entry::Note { sentence, .. } => sentence.clone(),
             Entry::Stopped => "spot stopped".to_owned(),
             Entry::ClockCorrected { correction } => service::clock_corrected(*correction),
             Entry::ClockStepped { seconds, .. } => service::clock_stepped(*seconds),
@@ -98,8 +96,8 @@ impl fmt::Display for Entry {
             Entry::PoliciesReached => "the policies can be fetched again".to_owned(),
             Entry::ConfigReloaded { changes } => service::config_reloaded(changes),
 
-            Entry::LeaseOrPause { wants: Wants::Off, host, by, until, opens, because, .. } => {
-                commands::pause_begun(host, by, *until, *opens, because.as_deref())
+            Entry::LeaseOrPause { wants: Wants::Off, host, by, until, opens, .. } => {
+                commands::pause_begun(host, by, *until, *opens)
             }
             Entry::LeaseOrPause { wants: Wants::On, .. } => commands::lease_granted(self),
             Entry::LeaseEnded { host, why, by, guest, .. } => {
@@ -108,7 +106,6 @@ impl fmt::Display for Entry {
             Entry::LeaseExtended { host, by, until, .. } => {
                 commands::lease_extended(host, by, *until)
             }
-            Entry::LeaseFollowed { guest, from, to } => commands::lease_followed(*guest, from, to),
             Entry::LeaseBooked { host, lease } => commands::lease_booked(host, lease),
             Entry::BookingEnded { host, by, from, why, .. } => {
                 commands::booking_ended(host, by, *from, why)
@@ -124,10 +121,6 @@ impl fmt::Display for Entry {
                 commands::schedule_resumed(host, why, only.as_ref())
             }
             Entry::ShutdownEnded { host, why } => commands::shutdown_ended(host, why),
-            Entry::GuestAsked { guest, host, until, by, .. } => {
-                commands::guest_asked(*guest, host, *until, by)
-            }
-            Entry::GuestAskOver { guest, why } => commands::guest_ask_over(*guest, why),
             Entry::GuestStopRequested { guest, by, .. } => {
                 commands::guest_stop_requested(*guest, by)
             }
@@ -159,7 +152,6 @@ impl fmt::Display for Entry {
             Entry::PowerOffFailed { host, sentence } => power::off_failed(host, sentence),
             Entry::PowerOffDeclined { host, declined } => power::off_declined(host, declined),
             Entry::DrainAbandoned { host, why } => power::drain_abandoned(host, why),
-            Entry::RestInVain { host, why } => power::off_abandoned(host, why),
             Entry::HookStarted { host, hook, point, .. } => power::hook_started(host, hook, *point),
             Entry::HookEnded { host, hook, failure } => {
                 power::hook_ended(host, hook, failure.as_deref())
@@ -201,7 +193,6 @@ impl fmt::Display for Entry {
             Entry::EnergyCounted { used, .. } => hosts::energy_used(used),
 
             Entry::OnFor { host, cause, .. } => demand::on_for(host, cause),
-            Entry::HostWanted { host, because, .. } => demand::host_wanted(host, because),
             Entry::PoolNeeds { host } => demand::pool_needs(host),
             Entry::PoolSpares { host, .. } => demand::pool_spares(host),
             Entry::GuestInUse { guest, until } => demand::guest_in_use(*guest, *until),
@@ -236,7 +227,6 @@ impl fmt::Display for Entry {
             Entry::GuestStartedByScript { guest, host, script_of, .. } => {
                 guests::started_by_script(*guest, host, *script_of)
             }
-            Entry::GuestStartedLate { guest, host, .. } => guests::started_late(*guest, host),
             Entry::GuestStartFailed { guest, host, why } => guests::start_failed(*guest, host, why),
             Entry::GuestStopped { guest, host, how, not_moved, stays_off, .. } => {
                 guests::stopped(*guest, host, *how, not_moved.as_ref(), *stays_off)
@@ -247,7 +237,6 @@ impl fmt::Display for Entry {
                 guests::maintenance_ended(*guest, host)
             }
             Entry::GuestGone { guest } => guests::gone(*guest),
-            Entry::GuestUnlisted { guest } => guests::unlisted(*guest),
             Entry::GuestKnown { guest, name, .. } => guests::known(*guest, name.as_deref()),
             Entry::GuestNameDecided { guest, means } => guests::name_decided(*guest, *means),
             Entry::GuestStateStorage { guest, storage, .. } => {

@@ -232,42 +232,6 @@ fn a_snapshot_is_read_back_unchanged() {
     assert_eq!(serde_json::from_str::<Ledger>(&text).unwrap(), ledger);
 }
 
-#[test]
-fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
-    use serde_json::json;
-
-    let shut = after(&[at_work(), vec![(10, left(LeaveCause::ByOthers))]].concat());
-    let pause = |by| json!({ "by": by, "since": at(10), "until": null });
-
-    for (key, value, keeps_off, is_paused) in [
-        ("power_off_asked", json!(null), true, false),
-        ("pause", pause("by hand"), true, false),
-        ("pause", pause("anna"), true, true),
-        ("pause", json!(null), false, false),
-    ] {
-        let mut then = serde_json::to_value(&shut).unwrap();
-        let host = then["hosts"]["host3"].as_object_mut().unwrap();
-        host.remove("shutdown_ended");
-        host.remove("pauses");
-        host.insert(key.into(), value.clone());
-
-        let converted = legacy::read(&then.to_string()).unwrap();
-        let record = converted.host(&host3());
-        let found = (record.manual_shutdown().is_some(), !record.pauses.is_empty());
-        assert_eq!(found, (keeps_off, is_paused), "{key}: {value}");
-
-        let again = legacy::read(&serde_json::to_string(&converted).unwrap()).unwrap();
-        assert_eq!(again, converted, "it is converted only once");
-    }
-}
-
-#[test]
-fn a_manual_shutdown_that_an_earlier_version_ended_stays_ended() {
-    let resumed = Entry::ScheduleResumed { host: host3(), why: String::new(), only: None };
-    let entries = vec![(10, left(LeaveCause::ByOthers)), (20, resumed)];
-    assert_eq!(after(&[at_work(), entries].concat()).host(&host3()).manual_shutdown(), None);
-}
-
 /// In production, a question is asked a moment after the observation began.
 #[test]
 fn votes_answered_in_the_same_turn_are_stored() {
@@ -672,7 +636,7 @@ fn a_correction_of_the_clock_also_moves_a_drain_that_waits_behind_a_freeze() {
     let correction = ClockCorrection { since: at(0), by: jiff::SignedDuration::from_hours(-1) };
     let ledger = after(&[
         (3700, Entry::DrainRequested { host: host3(), by: by.clone(), command: None }),
-        (3710, Entry::Frozen { host: host3(), by, keeps_drain: true }),
+        (3710, Entry::Frozen { host: host3(), by }),
         (120, Entry::ClockCorrected { correction }),
     ]);
 

@@ -1,6 +1,6 @@
 //! What is remembered of the network card that wakes a host.
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use spot_model::WolState;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -10,10 +10,8 @@ pub struct WakeCardRecord {
     pub name: String,
     pub wol: WolState,
     /// Its state when the host last went off.
-    #[serde(alias = "armed_at_power_off", deserialize_with = "state_or_flag")]
     at_power_off: Option<WolState>,
     /// The state in which it last woke the host. Until then, the first state that was seen.
-    #[serde(alias = "armed_for_last_wake", deserialize_with = "state_or_flag")]
     at_last_wake: Option<WolState>,
 }
 
@@ -52,21 +50,6 @@ impl WakeCardRecord {
     }
 }
 
-/// Journals of 0.3.0 have only whether Wake-on-LAN was enabled.
-fn state_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Option<WolState>, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged)]
-    enum Stored {
-        State(Option<WolState>),
-        Enabled(bool),
-    }
-
-    Ok(match Stored::deserialize(from)? {
-        Stored::State(state) => state,
-        Stored::Enabled(enabled) => enabled.then_some(WolState::Armed),
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use WolState::*;
@@ -92,15 +75,5 @@ mod tests {
             let found: Vec<_> = all.into_iter().filter(|wol| card.is_setback(*wol)).collect();
             assert_eq!(found, setbacks, "{woke_with:?}");
         }
-    }
-
-    #[test]
-    fn an_older_journal_keeps_the_state_of_the_last_wake() {
-        let stored = r#"{"wol":"disarmed","armed_at_power_off":false,"armed_for_last_wake":true}"#;
-        let card: WakeCardRecord = serde_json::from_str(stored).unwrap();
-        assert!(card.is_setback(card.wol));
-
-        let again = serde_json::to_string(&card).unwrap();
-        assert_eq!(serde_json::from_str::<WakeCardRecord>(&again).unwrap(), card);
     }
 }

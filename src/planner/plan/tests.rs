@@ -198,7 +198,7 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
     for index in 1..4 {
         let host = host(index);
         match rng.u8(..10) {
-            0 => take(&mut ledger, 1, Entry::Frozen { host, by: "eva".into(), keeps_drain: true }),
+            0 => take(&mut ledger, 1, Entry::Frozen { host, by: "eva".into() }),
             1 | 2 => {
                 let pause = Entry::pause(&host, "eva", None, None);
                 take(&mut ledger, 1, one_of(rng, &[lease(&host), pause]));

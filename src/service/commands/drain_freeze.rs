@@ -208,7 +208,7 @@ impl CommandContext<'_> {
             return Ok(Accepted::saying(sentence.into()));
         }
 
-        let entry = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
+        let entry = Entry::Frozen { host: name.clone(), by: by.to_owned() };
         let mut accepted = Accepted::recording(entry, text!(REPLIES, "freeze", host = name));
         if record.drained().is_some() {
             accepted.sentences.push("it also stays drained".into());

@@ -491,8 +491,7 @@ guests:
             ledger.write(now, &entry, &[]).unwrap();
             ledger
         };
-        let frozen =
-            |host: &str| Entry::Frozen { host: host.into(), by: by.clone(), keeps_drain: true };
+        let frozen = |host: &str| Entry::Frozen { host: host.into(), by: by.clone() };
         let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone(), command: None };
 
         assert_eq!(leased(&ledger_with(frozen("host3")), 201), None);

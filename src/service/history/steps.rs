@@ -21,6 +21,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         Entry::HostJoined { first_look, same_boot, .. } => !first_look && !same_boot,
         Entry::HostUp { how, .. } => matches!(how, BootCause::Woken | BootCause::Found),
         Entry::HostReady { boot_seconds, .. } => boot_seconds.is_none(),
+        Entry::Note { is_step, .. } => *is_step,
         Entry::WayTried { woke, .. } => *woke,
         Entry::HookEnded { failure, .. } => failure.is_none(),
         Entry::BackupOver { how, .. } => how == TASK_OK,
@@ -47,7 +48,6 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         // Why hosts are needed. Their wakes and power-offs name the reason.
         Entry::ConditionChanged { .. }
         | Entry::GuestInUse { .. }
-        | Entry::HostWanted { .. }
         | Entry::OnFor { .. }
         | Entry::PoolNeeds { .. }
         | Entry::PoolSpares { .. }

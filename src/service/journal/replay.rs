@@ -1,87 +1,69 @@
 //! From the entries on disk to the ledger.
 
-use spot_planner::detect;
-use spot_planner::ledger::{Effect, Entry, Ledger, legacy};
+use spot_model::operation::OutOfOrder;
+use spot_planner::ledger::{Effect, Entry, Ledger};
 
 use super::{Journal, JournalError, from_nanoseconds};
 
-/// What is stored beside an entry. Earlier versions stored no effects, so their entries are judged
-/// as they are read.
+/// What is stored beside an entry.
 #[derive(serde::Deserialize)]
 struct StoredEffects {
-    effects: Option<Vec<Effect>>,
+    effects: Vec<Effect>,
 }
 
 impl Journal {
     /// The ledger that results from all entries: the newest readable snapshot, and everything after
     /// it.
     pub fn replay(&self) -> Result<Ledger, JournalError> {
-        let snapshots: Vec<(i64, String)> =
-            self.rows("SELECT seq, ledger FROM snapshots ORDER BY seq DESC", [], |row| {
-                Ok((row.get(0)?, row.get(1)?))
-            })?;
-        let last_legacy_seq = self.last_legacy_seq()?;
+        // If a snapshot cannot be read, an older one with more entries gives the same result.
+        let read = |(seq, text): (i64, String)| Some((seq, serde_json::from_str(&text).ok()?));
+        let (last, mut ledger): (i64, Ledger) =
+            self.snapshots()?.into_iter().find_map(read).unwrap_or_default();
 
-        for (seq, text) in snapshots {
-            let read =
-                if seq < last_legacy_seq { legacy::snapshot(&text) } else { legacy::read(&text) };
-            // If a snapshot cannot be read, an older one with more entries gives the same result.
-            if let Ok(ledger) = read {
-                return self.replay_from(ledger, seq, last_legacy_seq);
+        for (expected, (seq, at, text)) in (last + 1..).zip(self.entries_after(last)?) {
+            if seq != expected {
+                return Err(self.missing(expected));
             }
+
+            let unreadable = |fault| self.unreadable(seq, &fault);
+            let entry: Entry = serde_json::from_str(&text).map_err(unreadable)?;
+            let StoredEffects { effects } = serde_json::from_str(&text).map_err(unreadable)?;
+            ledger
+                .write(from_nanoseconds(at), &entry, &effects)
+                .map_err(|fault| self.out_of_order(seq, &fault))?;
         }
-        self.replay_from(Ledger::default(), 0, last_legacy_seq)
+        Ok(ledger)
     }
 
-    /// Applies every entry after `seq` to `ledger`; those up to `last_legacy_seq` are of schema 1.
-    fn replay_from(
-        &self,
-        mut ledger: Ledger,
-        seq: i64,
-        last_legacy_seq: i64,
-    ) -> Result<Ledger, JournalError> {
-        let rows: Vec<(i64, i64, String)> = self.rows(
-            "SELECT seq, at, entry FROM entries WHERE seq > ?1 ORDER BY seq",
-            [seq],
-            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
-        )?;
+    /// The number of the last entry and the JSON of each snapshot, the newest first.
+    pub(super) fn snapshots(&self) -> Result<Vec<(i64, String)>, JournalError> {
+        self.rows("SELECT seq, ledger FROM snapshots ORDER BY seq DESC", [], |row| {
+            Ok((row.get(0)?, row.get(1)?))
+        })
+    }
 
-        for (expected, (seq, at, text)) in (seq + 1..).zip(rows) {
-            if seq != expected {
-                return Err(self.damaged(format!("entry {expected} is missing")));
-            }
+    /// The number, the time and the JSON of each entry after `seq`.
+    pub(super) fn entries_after(&self, seq: i64) -> Result<Vec<(i64, i64, String)>, JournalError> {
+        self.rows("SELECT seq, at, entry FROM entries WHERE seq > ?1 ORDER BY seq", [seq], |row| {
+            Ok((row.get(0)?, row.get(1)?, row.get(2)?))
+        })
+    }
 
-            let unreadable = |fault: serde_json::Error| {
-                let what = format!("entry {seq} cannot be read: {fault}");
-                // An unknown entry kind comes from a newer version.
-                if fault.to_string().starts_with("unknown variant") {
-                    JournalError::Newer { place: self.place.clone(), what }
-                } else {
-                    self.damaged(what)
-                }
-            };
-            let entry: Entry = serde_json::from_str(&text).map_err(unreadable)?;
-            let at = from_nanoseconds(at);
-            let entries = if seq <= last_legacy_seq {
-                legacy::translate(&ledger, at, entry)
-            } else {
-                vec![entry]
-            };
-            let effects = serde_json::from_str::<StoredEffects>(&text).map_err(unreadable)?.effects;
+    pub(super) fn missing(&self, seq: i64) -> JournalError {
+        self.damaged(format!("entry {seq} is missing"))
+    }
 
-            for entry in entries {
-                let applied = match &effects {
-                    Some(effects) => ledger.write(at, &entry, effects),
-                    None => detect::apply(&mut ledger, at, &entry).map(drop),
-                };
-                applied
-                    .map_err(|fault| self.damaged(format!("entry {seq} cannot follow: {fault}")))?;
-            }
-            if seq == last_legacy_seq {
-                ledger = legacy::finish_conversion(ledger);
-            }
+    pub(super) fn out_of_order(&self, seq: i64, fault: &OutOfOrder) -> JournalError {
+        self.damaged(format!("entry {seq} cannot follow: {fault}"))
+    }
+
+    pub(super) fn unreadable(&self, seq: i64, fault: &serde_json::Error) -> JournalError {
+        let what = format!("entry {seq} cannot be read: {fault}");
+        // An unknown entry kind comes from a newer version.
+        if fault.to_string().starts_with("unknown variant") {
+            JournalError::Newer { place: self.place.clone(), what }
+        } else {
+            self.damaged(what)
         }
-
-        Ok(if last_legacy_seq == i64::MAX { legacy::finish_conversion(ledger) } else { ledger })
     }
 }

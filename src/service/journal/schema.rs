@@ -1,23 +1,20 @@
-//! The tables of the journal: created, recognised, checked, and converted from older schemas.
+//! The tables of the journal: created, recognised, checked, and copied before a migration.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use jiff::Timestamp;
-use rusqlite::params;
+use rusqlite::Connection;
+use rusqlite::backup::Backup;
 
-use super::{BUSY_TIMEOUT, Journal, JournalError, nanoseconds};
+use super::{BUSY_TIMEOUT, Journal, JournalError};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
-/// The schema of this version. A journal with a higher number is refused. Schemas 3 to 10 have the
-/// tables of schema 2, and entries that older versions would refuse or silently misread.
-const SCHEMA: i32 = 10;
+/// The schema of this version. A journal with a higher number is refused.
+pub(super) const SCHEMA: i32 = 11;
 /// The folder beside the journal that keeps the state of the older version, for going back.
 const BACKUP_FOLDER: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
-/// A table with the number of the last entry that was written in schema 1, if there is one.
-const CONVERTED_TABLE: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 
 impl Journal {
     pub(super) fn prepare(&self) -> Result<(), JournalError> {
@@ -31,7 +28,42 @@ impl Journal {
         configure().map_err(|fault| self.fault(fault))?;
 
         self.recognise()?;
-        self.migrate()
+        if self.schema()? == 0 {
+            self.create()?;
+        } else if self.is_outdated()? {
+            self.keep_a_copy()?;
+            self.migrate()?;
+            tracing::info!("{} was written by an earlier spot and is converted", self.place);
+        }
+        Ok(())
+    }
+
+    /// A reader must not change the file, so it converts a copy of an older journal in memory.
+    pub(super) fn convert_for_reading(&mut self) -> Result<(), JournalError> {
+        if !self.is_outdated()? {
+            return Ok(());
+        }
+
+        let copy = || -> rusqlite::Result<Connection> {
+            let mut copy = Connection::open_in_memory()?;
+            Backup::new(&self.connection, &mut copy)?.run_to_completion(
+                i32::MAX,
+                BUSY_TIMEOUT,
+                None,
+            )?;
+            Ok(copy)
+        };
+        self.connection = copy().map_err(|fault| self.fault(fault))?;
+        // The service may have converted the file just before it was copied.
+        if self.is_outdated()? { self.migrate() } else { Ok(()) }
+    }
+
+    pub(super) fn schema(&self) -> Result<i64, JournalError> {
+        self.number("PRAGMA user_version")
+    }
+
+    fn is_outdated(&self) -> Result<bool, JournalError> {
+        Ok((1..i64::from(SCHEMA)).contains(&self.schema()?))
     }
 
     /// Finds a damaged page at the start instead of in the middle of a night.
@@ -49,7 +81,7 @@ impl Journal {
     /// Refuses a file that is not a journal of `spot`, or that a newer version wrote.
     pub(super) fn recognise(&self) -> Result<(), JournalError> {
         let application_id = self.number("PRAGMA application_id")?;
-        let schema = self.number("PRAGMA user_version")?;
+        let schema = self.schema()?;
         let tables = self.number("SELECT count(*) FROM sqlite_schema")?;
         let is_blank = application_id == 0 && schema == 0 && tables == 0;
         if is_blank {
@@ -61,21 +93,6 @@ impl Journal {
             Err(JournalError::Newer { place: self.place.clone(), what })
         } else {
             Ok(())
-        }
-    }
-
-    /// Upgrades an older schema in one transaction.
-    fn migrate(&self) -> Result<(), JournalError> {
-        match self.number("PRAGMA user_version")? {
-            0 => self.create(),
-            1 => self.keep_a_copy().and_then(|()| self.convert()),
-            2..=9 => {
-                self.keep_a_copy()?;
-                self.connection
-                    .pragma_update(None, "user_version", SCHEMA)
-                    .map_err(|fault| self.fault(fault))
-            }
-            _ => Ok(()),
         }
     }
 
@@ -108,40 +125,6 @@ impl Journal {
         Ok(())
     }
 
-    /// Schema 1 described hosts and guests differently. Its entries stay unchanged for the history;
-    /// the ledger that results from them is stored once as a snapshot.
-    fn convert(&self) -> Result<(), JournalError> {
-        let ledger = self.replay()?;
-        let text = serde_json::to_string(&ledger).expect("a ledger is always JSON");
-        let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
-        let last = self.number("SELECT coalesce(max(seq), 0) FROM entries")?;
-
-        let write = || -> rusqlite::Result<()> {
-            let transaction = self.connection.unchecked_transaction()?;
-            transaction.execute_batch(CONVERTED_TABLE)?;
-            transaction.execute("INSERT INTO converted (seq) VALUES (?1)", [last])?;
-            transaction.execute(
-                "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
-                params![last, at, text],
-            )?;
-            transaction.pragma_update(None, "user_version", SCHEMA)?;
-            transaction.commit()
-        };
-        write().map_err(|fault| self.fault(fault))?;
-
-        tracing::info!("{} was written by an earlier spot and is converted", self.place);
-        Ok(())
-    }
-
-    /// The number of the last entry written in schema 1: 0 if there is none, and `i64::MAX` while
-    /// the whole journal is still in that schema.
-    pub(super) fn last_legacy_seq(&self) -> Result<i64, JournalError> {
-        if self.number("PRAGMA user_version")? == 1 {
-            return Ok(i64::MAX);
-        }
-        self.number("SELECT coalesce(max(seq), 0) FROM converted")
-    }
-
     fn create(&self) -> Result<(), JournalError> {
         let statements = format!(
             "BEGIN IMMEDIATE;
@@ -162,7 +145,6 @@ impl Journal {
                  at INTEGER NOT NULL,
                  ledger TEXT NOT NULL        -- JSON
              ) STRICT;
-             {CONVERTED_TABLE}
              PRAGMA application_id = {APPLICATION_ID};
              PRAGMA user_version = {SCHEMA};
              COMMIT;"

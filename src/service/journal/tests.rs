@@ -26,10 +26,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
     let host = HostName::from("host3");
     let request = Request::Wake { host: host.clone(), targets: vec![], step: None };
     vec![
-        vec![
-            lease("host3"),
-            Entry::Frozen { host: "host2".into(), by: "anna".into(), keeps_drain: true },
-        ],
+        vec![lease("host3"), Entry::Frozen { host: "host2".into(), by: "anna".into() }],
         vec![
             Entry::Begun { id, purpose: Move::Wake(host.clone()), because: "anna".into() },
             progress(OperationEvent::Intended {
@@ -125,10 +122,10 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 11).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 12).unwrap();
 
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 11"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 12"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.
@@ -208,7 +205,7 @@ fn an_entry_out_of_order_is_never_written() {
 }
 
 #[test]
-fn only_entries_of_earlier_versions_are_judged_again() {
+fn an_entry_has_the_effects_that_were_stored_with_it() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
     let host = HostName::from("host3");
     let leaving = spot_planner::ledger::LeaveCause::ByOthers;
@@ -225,7 +222,6 @@ fn only_entries_of_earlier_versions_are_judged_again() {
     assert!(paused_after("entry"));
     // As if a version with other rules had written it.
     assert!(!paused_after("json_set(entry, '$.effects', json('[]'))"));
-    assert!(paused_after("json_remove(entry, '$.effects')"));
 }
 
 /// fold(snapshot + tail) = fold(all), wherever the snapshot was taken.
@@ -275,8 +271,7 @@ fn a_missing_entry_is_reported_as_damage() {
 #[test]
 fn only_old_entries_beyond_the_minimum_are_deleted() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let frozen =
-        |n: u64| Entry::Frozen { host: "host2".into(), by: n.to_string(), keeps_drain: true };
+    let frozen = |n: u64| Entry::Frozen { host: "host2".into(), by: n.to_string() };
     for batch in 0..60 {
         let many: Vec<Entry> = (0..1_000).map(|n| frozen(batch * 1_000 + n)).collect();
         store.record(now(0), &many).unwrap();
@@ -466,6 +461,8 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("7", 7, 1765),
         ("8", 8, 1721),
         ("9", 9, 1835),
+        ("10", 10, 1842),
+        ("10-defaults", 10, 83),
     ];
 
     for (name, old, entries) in journals {
@@ -482,7 +479,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         }
 
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 10));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 11));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);

@@ -50,7 +50,7 @@ impl HostRecord {
         self.frozen().is_some()
     }
 
-    /// The commands behind its drain. A drain from before schema 7 counts as one.
+    /// The commands behind its drain. A drain without a numbered command counts as one.
     pub fn drain_commands(&self) -> Vec<DrainCommand> {
         match self.drained() {
             Some(drain) if self.drains.is_empty() => {
@@ -97,10 +97,9 @@ impl HostRecord {
         self.rebooted_by = None;
     }
 
-    pub(super) fn freeze(&mut self, at: Timestamp, by: &str, keeps_drain: bool) {
+    pub(super) fn freeze(&mut self, at: Timestamp, by: &str) {
         let freeze = HoldRecord { what: HostHold::Frozen, by: by.to_owned(), since: at };
-        let drain = if keeps_drain { self.drained().cloned() } else { None };
-        self.set_holds(Some(freeze), drain);
+        self.set_holds(Some(freeze), self.drained().cloned());
     }
 
     pub(super) fn unfreeze(&mut self) {

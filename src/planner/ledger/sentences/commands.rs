@@ -8,22 +8,19 @@ use crate::ledger::{
     BY_HAND, CommandNumber, Entry, HourLink, Lease, LeaseOrigin, OffBooking, PausedBy,
 };
 
-/// Older entries have the opening of the next window as text, in `end_as_text`.
 pub(super) fn pause_begun(
     host: &HostName,
     by: &str,
     until: Option<Timestamp>,
     opens: Option<Timestamp>,
-    end_as_text: Option<&str>,
 ) -> String {
-    let has_window = opens.is_some() || end_as_text.is_some();
-    let time = end_as_text.map_or_else(|| end(until.or(opens)), str::to_owned);
+    let time = end(until.or(opens));
 
     if PausedBy::from(by.to_owned()) == PausedBy::Idleness {
         format!("{host} is idle; it skips its schedule until {time}")
     } else if until.is_some() {
         format!("{by} switches {host} off until {time}")
-    } else if has_window {
+    } else if opens.is_some() {
         // The host does not stay off until then, because it is woken ahead of its window.
         format!("{by} switches {host} off; its next window opens at {time}")
     } else {
@@ -103,10 +100,6 @@ pub(super) fn lease_extended(host: &HostName, by: &str, until: Timestamp) -> Str
     format!("{by} extended its request for {host} until {until:.0}")
 }
 
-pub(super) fn lease_followed(guest: Vmid, from: &HostName, to: &HostName) -> String {
-    format!("guest {guest} now keeps {to} on instead of {from}")
-}
-
 pub(super) fn lease_booked(host: &HostName, lease: &Lease) -> String {
     let Lease { by, since, .. } = lease;
     let until = end(lease.until);
@@ -158,14 +151,6 @@ pub(super) fn schedule_resumed(host: &HostName, why: &str, only: Option<&PausedB
 
 pub(super) fn shutdown_ended(host: &HostName, why: &str) -> String {
     format!("the manual shutdown of {host} no longer keeps it off: {why}")
-}
-
-pub(super) fn guest_asked(guest: Vmid, host: &HostName, until: Timestamp, by: &str) -> String {
-    format!("{by} needs guest {guest} on {host} until {until:.0}")
-}
-
-pub(super) fn guest_ask_over(guest: Vmid, why: &str) -> String {
-    format!("guest {guest} is no longer needed: {why}")
 }
 
 pub(super) fn guest_stop_requested(guest: Vmid, by: &str) -> String {

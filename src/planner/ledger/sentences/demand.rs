@@ -14,10 +14,6 @@ pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
     format!("{host} is on: {}", cause.sentence)
 }
 
-pub(super) fn host_wanted(host: &HostName, because: &str) -> String {
-    format!("{host} is in use ({because})")
-}
-
 pub(super) fn pool_needs(host: &HostName) -> String {
     format!("{host} is needed for guests that no other host can take")
 }

@@ -23,10 +23,6 @@ pub(super) fn started_by_script(guest: Vmid, host: &HostName, script_of: Vmid) -
     )
 }
 
-pub(super) fn started_late(guest: Vmid, host: &HostName) -> String {
-    format!("guest {guest} was started on {host}, which had no other reason to be on")
-}
-
 pub(super) fn start_failed(guest: Vmid, host: &HostName, why: &str) -> String {
     format!(
         "guest {guest} did not start with {host} ({why}); it is started once its \
@@ -91,10 +87,6 @@ pub(super) fn maintenance_ended(guest: Vmid, host: &HostName) -> String {
 
 pub(super) fn gone(guest: Vmid) -> String {
     format!("guest {guest} was deleted, or its number belongs to another guest now")
-}
-
-pub(super) fn unlisted(guest: Vmid) -> String {
-    format!("guest {guest} is not listed: it was deleted, or spot's API token cannot see it")
 }
 
 pub(super) fn known(guest: Vmid, name: Option<&str>) -> String {

@@ -100,10 +100,6 @@ pub(super) fn off_declined(host: &HostName, declined: &DeclinedPowerOff) -> Stri
     format!("{host} stays on for now; the next try to switch it off is at {again:.0}")
 }
 
-pub(super) fn off_abandoned(host: &HostName, why: &str) -> String {
-    format!("{host} stays on, and guests that were stopped for its power-off start again: {why}")
-}
-
 pub(super) fn drain_abandoned(host: &HostName, why: &str) -> String {
     format!("the guests of {host} return, because its power-off was cancelled: {why}")
 }

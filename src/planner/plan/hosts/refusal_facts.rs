@@ -11,7 +11,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use jiff::Timestamp;
 use spot_model::{HostName, Observation, ObservedTask, Vmid};
 
-use crate::ledger::Ledger;
+use crate::ledger::{Ledger, QDevice};
 
 #[derive(Hash)]
 struct RefusalFacts<'a> {
@@ -20,7 +20,7 @@ struct RefusalFacts<'a> {
     set_aside: BTreeSet<&'a HostName>,
     quorate: Option<bool>,
     config_version: Option<u64>,
-    device: Option<(u64, u32, bool)>,
+    device: Option<QDevice>,
     /// Guests on the host, with state and lock.
     guests: Vec<(Vmid, &'a str, Option<&'a String>)>,
     /// When the last task for a guest ended there. The guest itself may be hidden.
@@ -42,7 +42,7 @@ pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 
         set_aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
-        device: ledger.device.map(Into::into),
+        device: ledger.device,
         guests: seen
             .guests_on(host)
             .map(|(vmid, guest)| (*vmid, guest.status.word(), guest.lock.as_ref()))

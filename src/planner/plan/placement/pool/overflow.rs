@@ -42,7 +42,7 @@ pub fn margin_without(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> 
 }
 
 /// Whether a helper has guests of a full host, although the journal has no reason for it to be on.
-/// This happens with the journal of an older version, which lacks the entries of the pool.
+/// This happens after the journal was lost.
 pub fn has_inherited_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     // A notice does not count: it announces the sleep of a host that has no reason to be on.

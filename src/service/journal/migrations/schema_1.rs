@@ -1,4 +1,4 @@
-//! Reads the snapshots of all schemas, and converts journals of schema 1.
+//! Reads journals of schema 1, which described hosts and guests differently.
 //!
 //! Their snapshot is converted once, and each later entry is translated before it is applied.
 //! Everything with an unchanged meaning is read as it is.
@@ -14,14 +14,13 @@ use serde::Deserialize;
 use serde_json::Value;
 use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
+use spot_planner::ledger::{
+    AttemptKind, BY_HAND, BlockKey, BlockRecord, Entry, Failure, GuestState, Home, HostRecord,
+    LastGuestEvent, LastMigration, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord, StopCause,
+    Wants,
+};
 
-use super::entry::{Entry, LeaveCause, StopCause, Wants};
-use super::failure::{AttemptKind, Failure};
-use super::guest::{GuestState, Home, LastGuestEvent};
-use super::host::{HostRecord, OffRecord};
-use super::lease::{Lease, LeaseOrigin};
-use super::{BY_HAND, PausedBy};
-use super::{BlockKey, BlockRecord, Ledger};
+use super::snapshots;
 
 /// In schema 1, a guest that was started manually kept its host on for this long.
 const MANUAL_START_LEASE: std::time::Duration = std::time::Duration::from_secs(24 * 3600);
@@ -75,7 +74,7 @@ struct OldGuest {
     asked: Option<OldRequest>,
     #[serde(rename = "back")]
     running: Option<OldStart>,
-    placed: Option<super::learned::LastMigration>,
+    placed: Option<LastMigration>,
     home: Option<HostName>,
     started_again: Option<(HostName, Timestamp)>,
     #[serde(default)]
@@ -114,49 +113,37 @@ struct OldBlockTimes {
     told: Timestamp,
 }
 
-/// Reads a snapshot of schema 2 or later.
-///
-/// Up to schema 5 a manual shutdown was also kept as a pause, and a missing pause meant that the
-/// shutdown had ended. The first versions, which kept `power_off_asked` with each host, did not
-/// store that pause.
-pub fn read(text: &str) -> serde_json::Result<Ledger> {
-    let mut ledger: Ledger = serde_json::from_str(text)?;
-
-    // Later schemas write `shutdown_ended` for every host, even when it is false.
-    let keeps_shutdowns_as_pauses =
-        !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":");
-    if keeps_shutdowns_as_pauses {
-        for record in ledger.hosts.values_mut() {
-            record.shutdown_ended = record.manual_shutdown().is_some() && record.pauses.is_empty();
-            record.pauses.retain(|pause| pause.by != PausedBy::Shutdown);
-        }
-    }
-
-    Ok(ledger)
+/// The entries that were leases in all but their names.
+#[derive(Deserialize)]
+#[serde(tag = "entry", rename_all = "snake_case")]
+enum OldLeaseEntry {
+    LeaseFollowed { guest: Vmid, from: HostName, to: HostName },
+    GuestAsked { guest: Vmid, host: HostName, until: Timestamp, by: String },
+    GuestStartedLate { guest: Vmid, host: HostName, started: Option<Timestamp> },
 }
 
 /// Converts a snapshot of schema 1.
-pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
-    let mut value: Value = serde_json::from_str(text)?;
+pub(super) fn snapshot(mut value: Value) -> serde_json::Result<Ledger> {
     let old = OldSnapshot::deserialize(&value)?;
 
     // This field kept its name but changed its meaning; all others are read as they are.
     if let Some(fields) = value.as_object_mut() {
         fields.remove("guests");
     }
-    let mut ledger = Ledger::deserialize(value)?;
+    let mut ledger = snapshots::read_fields(value)?;
 
     let noted_at = old.noted_at.unwrap_or_default();
     for (host, old_host) in old.hosts {
-        old_host.convert(ledger.host_mut(&host));
+        old_host.convert(ledger.hosts.entry(host).or_default());
     }
 
     let mut commands: Vec<(Timestamp, Entry)> = Vec::new();
-    for (host, by) in old.emptying {
+    // A freeze ended a drain.
+    for (host, by) in old.emptying.into_iter().filter(|(host, _)| !old.frozen.contains_key(host)) {
         commands.push((noted_at, Entry::DrainRequested { host, by, command: None }));
     }
     for (host, by) in old.frozen {
-        commands.push((noted_at, Entry::Frozen { host, by, keeps_drain: false }));
+        commands.push((noted_at, Entry::Frozen { host, by }));
     }
     for (host, lease) in old.leases {
         commands.push((lease.granted, lease.into_entry(&host)));
@@ -222,7 +209,7 @@ impl OldLease {
 impl OldGuest {
     /// Fills its record, and returns the leases for it.
     fn convert(self, ledger: &mut Ledger, vmid: Vmid) -> Vec<(Timestamp, Entry)> {
-        let record = ledger.guest_mut(vmid);
+        let record = ledger.guests.entry(vmid).or_default();
         record.name = self.name;
         record.memory_bytes = self.memory_bytes;
         record.placed = self.placed;
@@ -273,39 +260,40 @@ fn leases_ended(host: &HostName, guest: Option<Vmid>, why: String) -> Entry {
     Entry::LeaseEnded { host: host.clone(), why, by: None, guest, ended_by: None, undone: false }
 }
 
-/// Translates an entry of schema 1, given the state in `ledger`.
-#[expect(clippy::wildcard_enum_match_arm, reason = "all others have kept their meaning")]
-pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
-    match &entry {
-        // A host had one lease, and each new one replaced it.
-        Entry::LeaseOrPause { host, .. } => {
-            let ended = leases_ended(host, None, "a newer request replaced it".to_owned());
-            vec![ended, entry]
-        }
-        Entry::LeaseFollowed { guest, from, to } => {
-            let leases = &ledger.host(from).leases;
-            let Some(lease) = leases.iter().find(|lease| lease.guest == Some(*guest)) else {
+/// The entries that stand for one of schema 1, given the state in `ledger`. `old` is the entry as it
+/// was stored.
+pub(super) fn translate(ledger: &Ledger, at: Timestamp, old: &Value, entry: Entry) -> Vec<Entry> {
+    // A host had one lease, and each new one replaced it.
+    if let Entry::LeaseOrPause { host, .. } = &entry {
+        let ended = leases_ended(host, None, "a newer request replaced it".to_owned());
+        return vec![ended, entry];
+    }
+
+    match OldLeaseEntry::deserialize(old) {
+        Ok(OldLeaseEntry::LeaseFollowed { guest, from, to }) => {
+            let leases = &ledger.host(&from).leases;
+            let Some(lease) = leases.iter().find(|lease| lease.guest == Some(guest)) else {
                 return Vec::new();
             };
 
             let why = phrase!(CAUSES, "done/runs", guest, host = to);
-            let ended = leases_ended(from, Some(*guest), why);
-            vec![ended, guest_lease(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]
+            let ended = leases_ended(&from, Some(guest), why);
+            vec![ended, guest_lease(&to, guest, &lease.by, lease.until, LeaseOrigin::Requested)]
         }
-        Entry::GuestAsked { guest, host, until, by, .. } => {
-            vec![guest_lease(host, *guest, by, Some(*until), LeaseOrigin::Requested)]
+        Ok(OldLeaseEntry::GuestAsked { guest, host, until, by }) => {
+            vec![guest_lease(&host, guest, &by, Some(until), LeaseOrigin::Requested)]
         }
-        Entry::GuestStartedLate { guest, host, started } => {
+        Ok(OldLeaseEntry::GuestStartedLate { guest, host, started }) => {
             let until = started.unwrap_or(at) + MANUAL_START_LEASE;
-            vec![guest_lease(host, *guest, BY_HAND, Some(until), LeaseOrigin::Start)]
+            vec![guest_lease(&host, guest, BY_HAND, Some(until), LeaseOrigin::Start)]
         }
-        other => vec![other.clone()],
+        Err(_) => vec![entry],
     }
 }
 
-/// Finishes a converted journal: how its hosts came up was recorded differently, so it is decided
-/// again when they next answer.
-pub fn finish_conversion(mut ledger: Ledger) -> Ledger {
+/// Finishes the ledger after the last entry of schema 1. How its hosts came up was recorded
+/// differently, so it is decided again when they next answer.
+pub(super) fn finish(ledger: &mut Ledger) {
     for record in ledger.hosts.values_mut() {
         if record.member {
             record.off = None;
@@ -313,5 +301,4 @@ pub fn finish_conversion(mut ledger: Ledger) -> Ledger {
         }
         record.shutdown_ended = false;
     }
-    ledger
 }
