@@ -21,4 +21,5 @@ pub(super) mod shutdown;
 pub(super) mod stopped_ha;
 pub mod target;
 pub mod unstartable;
+pub(super) mod votes;
 pub(super) mod wakeable;

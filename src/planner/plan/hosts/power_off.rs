@@ -33,12 +33,13 @@ use crate::facts::priority::pause::kept_off;
 use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::storages::undeclared::UndeclaredDiskStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
-use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
+use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::{ALL_CLEAR_VALID_FOR, has_pending_hook};
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::needed::{dependents, serves_other_hosts};
 use crate::plan::constraints::out_of_reach::may_be_running;
 use crate::plan::constraints::rules::sent_off_since;
+use crate::plan::constraints::votes::votes_suffice;
 use crate::plan::constraints::{machines, wakeable};
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::guests::drain::drain;
@@ -585,29 +586,4 @@ fn guest_to_restart_first(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !ctx.ledger.has_begun_power_off(host);
     (waits && ctx.set_timer(since + GUEST_RETURN_TIMEOUT).is_running()).then_some(guest.vmid)
-}
-
-/// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as
-/// voting; the gate decides by the votes that count at that moment.
-fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostName>) -> PlanResult {
-    let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
-    let members = ctx.seen.members();
-    let mut staying = &members - going;
-    staying.retain(|other| {
-        other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
-    });
-
-    let Some(count) = ctx.ledger.vote_count(&staying, CountQDevice::Always) else { return Ok(()) };
-    let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
-    if count.present >= needed || voteless || ctx.seen.is_machine(host) {
-        return Ok(());
-    }
-
-    let leaving = members.difference(&staying).filter(|other| *other != host);
-    let and_others: String =
-        leaving.map(|other| format!(" and {other}, which is leaving,")).collect();
-    let remaining = spot_model::quorum::votes(count.present);
-    blocked!("votes_short", hosts = format!("{host}{and_others}"), remaining, needed)
-        .host(host)
-        .lasting()
 }
