@@ -76,7 +76,7 @@ impl BlockCode {
             StaysOnDaily => warning(Hosts, AT_ONCE).until(QuietWeek),
             StopFailing => warning(Hosts, AT_ONCE).until(HostOff).fault(Always).with(&[Retried]),
             WakeFailing => warning(Hosts, AT_ONCE).until(HostReady).fault(Always).with(&[Retried]),
-            ZfsSuspended => warning(Hosts, AT_ONCE),
+            ZfsSuspended => warning(Hosts, AT_ONCE).with(&[KeepsOn]),
             ShutByHand => remark(Hosts, TRANSIENT_FAULT_GRACE).until(HostSeen).with(&[IntendedOff]),
 
             // Guests.
