@@ -133,10 +133,15 @@ fn shut_down(facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Accepted {
     let returns = guest.record.run_origin == Some(RunOrigin::DueBack)
         && !guest.has_schedule()
         && !facts.is_always_on(host);
-    let afterwards = if returns {
+    let starts_at_boot = facts.seen.guest_facts(vmid).map(|config| config.onboot);
+    let afterwards = if starts_at_boot == Some(true) && !guest.has_schedule() {
+        format!("PVE starts it again when {host} next boots, because it has \"Start at boot\"")
+    } else if returns {
         format!("runs again in the next window of {host}, or when you next ask for {host}")
     } else if guest.has_schedule() {
         "runs again in its next window".to_owned()
+    } else if starts_at_boot.is_none() {
+        "then stays off, unless it has \"Start at boot\"".to_owned()
     } else {
         "then stays off".to_owned()
     };
