@@ -108,7 +108,7 @@ pub fn is_retried(question: &Question) -> bool {
 /// The question's name in a gap.
 pub fn name(question: &Question) -> String {
     match question {
-        Question::Evidence(host) => format!("evidence of {host}"),
+        Question::Evidence(host) => format!("the quorum report of {host}"),
         Question::LiveGuests(host) => format!("guests of {host}"),
         Question::LiveQuorum => ObservationPart::LiveQuorum.name().into(),
         Question::Membership(host) => format!("membership of {host}"),
@@ -116,7 +116,7 @@ pub fn name(question: &Question) -> String {
         Question::OtherNodes(host) => format!("whether {host} is in a cluster"),
         Question::ReportedGuests(host) => format!("all guests of {host}"),
         Question::Up(host) => format!("whether {host} is up"),
-        Question::Readiness(host) => format!("readiness of {host}"),
+        Question::Readiness(host) => format!("whether {host} is ready"),
         Question::Permissions => "permissions".into(),
         Question::ConfiguredVotes => "configured votes".into(),
         Question::BackupJobs => "backup jobs".into(),

@@ -525,7 +525,7 @@ fn a_late_answer_is_a_gap_now_and_used_later() {
         assert!(seen.answers.is_empty());
         assert_eq!(
             seen.gaps[0].to_string(),
-            "could not see readiness of host2: no response within 5 s"
+            "could not see whether host2 is ready: no response within 5 s"
         );
         assert!(seen.is_complete(), "the look itself was whole");
 

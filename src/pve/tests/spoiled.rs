@@ -133,7 +133,7 @@ fn a_damaged_report_is_a_gap_with_host_and_cause() {
             let said = evidence(World::reference(), spoil, "host2")
                 .await
                 .expect_err("a spoiled report is no evidence");
-            assert!(said.starts_with("could not see evidence of host2"), "{said}");
+            assert!(said.starts_with("could not see the quorum report of host2"), "{said}");
             assert!(said.contains(why), "{why}: {said}");
         });
     }
