@@ -459,11 +459,9 @@ fn guest_uses(
 }
 
 fn stated_thresholds(rule: &GuestRule) -> Option<Thresholds> {
-    let settings = rule.in_use.as_ref()?.settings()?;
-    let cpu_percent = settings.cpu_percent;
-    let bytes_per_second = settings.traffic.map(|traffic| traffic.0);
-    (cpu_percent.is_some() || bytes_per_second.is_some())
-        .then_some(Thresholds { cpu_percent, bytes_per_second })
+    let settings = rule.use_settings()?;
+    let is_stated = settings.cpu_percent.is_some() || settings.traffic.is_some();
+    is_stated.then(|| Thresholds::of(settings, None, 1))
 }
 
 fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {

@@ -8,7 +8,7 @@ use serde::Serialize;
 use spot_messages::{exactly, list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::ImmobileGuest;
-use spot_policy::{GuestRule, InUse};
+use spot_policy::GuestRule;
 use spot_pve::SurveyedJob;
 
 use super::answers::{Answers, HostHours};
@@ -379,9 +379,8 @@ fn exposed_guests(
 /// sees to that with `in_use`. That does not work for a guest that its owner starts, because such a
 /// guest may be in use without any load.
 fn is_waited_for(home: &Home, vmid: Vmid) -> bool {
-    let ignores_load =
-        |rule: &GuestRule| rule.preemptible || matches!(rule.in_use, Some(InUse::Ignore));
-    home.uses[&vmid].runs == RunPattern::WithItsHost && !home.rule(vmid).is_some_and(ignores_load)
+    home.uses[&vmid].runs == RunPattern::WithItsHost
+        && !home.rule(vmid).is_some_and(GuestRule::ignores_load)
 }
 
 /// How often a guest would have been off for a use, if its host were on in these half hours.

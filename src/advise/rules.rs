@@ -5,6 +5,7 @@ use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{GuestKind, Vmid};
 use spot_planner::facts::usage::idle_level::UseThresholds;
+use spot_planner::facts::usage::load::{SENT_BYTES_PER_SECOND, USUAL_BYTES_PER_SECOND};
 use spot_policy::{BytesPerSecond, Match};
 
 use super::answers::{ChoiceKind, Mover};
@@ -261,23 +262,29 @@ fn remove(keys: &mut Mapping, names: &[&str]) {
     keys.retain(|key, _| !names.iter().any(|name| key == name));
 }
 
-/// What the history says about `in_use` of a guest, if anything.
+/// What the history says about `in_use` of a guest, as far as that differs from the defaults.
 fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
     let usage = &home.uses[&vmid];
     if !home.has_history(vmid) || home.is_usually_stopped(vmid) {
-        Some("wait".into())
-    } else if usage.is_always_busy() {
-        Some("ignore".into())
-    } else if let Some(thresholds) = usage.thresholds() {
-        let UseThresholds { cpu_percent, bytes_per_second, sent_per_second } = thresholds;
-        let rate = |bytes| Value::from(BytesPerSecond(bytes).to_string());
-        let keys = [("cpu", format!("{cpu_percent}%").into()), ("traffic", rate(bytes_per_second))]
-            .into_iter()
-            .chain(sent_per_second.map(|sent| ("sent", rate(sent))));
-        Some(Value::Mapping(keys.map(|(key, value)| (key.into(), value)).collect()))
-    } else {
-        None
+        return None;
     }
+    if usage.is_always_busy() {
+        return Some("ignore".into());
+    }
+
+    let UseThresholds { cpu_percent, bytes_per_second, sent_per_second } = usage.thresholds()?;
+    let rate = |rate: Option<u64>, usual| {
+        rate.filter(|rate| *rate != usual).map(|rate| BytesPerSecond(rate).to_string())
+    };
+    let keys: Mapping = [
+        ("cpu", Some(format!("{cpu_percent}%"))),
+        ("traffic", rate(Some(bytes_per_second), USUAL_BYTES_PER_SECOND)),
+        ("sent", rate(sent_per_second, SENT_BYTES_PER_SECOND)),
+    ]
+    .into_iter()
+    .filter_map(|(key, value)| Some((key.into(), value?.into())))
+    .collect();
+    Some(Value::Mapping(keys))
 }
 
 /// Writes `serves` and `needs`, where they differ from what the present rule says.

@@ -10,7 +10,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::facts::input::dependencies::Dependencies;
 use spot_planner::plan::ImmobileGuest;
 use spot_planner::plan::{VoteOutlook, voters_of_proposal};
-use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
+use spot_policy::{GuestRule, GuestTraits, Policy};
 
 use super::answers::{ChoiceKind, HostHours, Mover};
 use super::choices::{self, StopRisk, StuckGuest};
@@ -345,11 +345,8 @@ impl Summariser<'_> {
         let host = &guest.host;
         let is_container = self.home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
         let target = choices::target(self.home).unwrap_or(host);
-        let when = match self.rule(guest.vmid).and_then(|rule| rule.in_use.as_ref()) {
-            Some(InUse::Wait(_)) => ", once it is idle",
-            Some(InUse::Ignore) => ", even if it is in use",
-            None => "",
-        };
+        let ignores_load = self.rule(guest.vmid).is_some_and(|rule| rule.ignores_load());
+        let when = if ignores_load { ", even if it is in use" } else { ", once it is idle" };
 
         let (fate, sentence) = match self.forecasts.get(&guest.vmid) {
             _ if guest.is_moved_by_spot(self.mover) => {

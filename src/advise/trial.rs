@@ -355,7 +355,7 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
     for rule in &mut policy.guests {
         rule.ready_when = None;
         // The recorded load stands in for the signal.
-        if let Some(InUse::Wait(settings)) = &mut rule.in_use {
+        if let InUse::Wait(settings) = &mut rule.in_use {
             settings.when = None;
         }
     }

@@ -86,9 +86,11 @@ impl GuestUse {
         };
 
         let shows_use = started_for_use.contains(&true) || loaded.contains(&true);
-        let idles_with_load = stated
-            .unwrap_or(Thresholds::USUAL)
-            .is_load(idle.cpu_percent / 100.0, idle.bytes_per_second);
+        let idles_with_load = stated.unwrap_or(Thresholds::USUAL).is_load(
+            idle.cpu_percent / 100.0,
+            idle.bytes_per_second,
+            0.0,
+        );
         let has_constant_load = idles_with_load && !shows_use;
 
         let mut half_hours = Vec::new();
@@ -247,8 +249,8 @@ impl Metric {
     /// Whether this value of the metric alone reaches the thresholds.
     fn is_load(self, thresholds: Thresholds, value: f64) -> bool {
         match self {
-            Metric::CpuPercent => thresholds.is_load(value / 100.0, 0.0),
-            Metric::BytesPerSecond => thresholds.is_load(0.0, value),
+            Metric::CpuPercent => thresholds.is_load(value / 100.0, 0.0, 0.0),
+            Metric::BytesPerSecond => thresholds.is_load(0.0, value, 0.0),
         }
     }
 }
@@ -270,7 +272,7 @@ fn idle_level(samples: &[LoadSample]) -> IdleLevel {
         })
         .collect();
     let reaches = |thresholds: Thresholds, load: &MeasuredLoad| {
-        thresholds.is_load(load.cpu_share, load.bytes_per_second)
+        thresholds.is_load(load.cpu_share, load.bytes_per_second, 0.0)
     };
 
     let level = IdleLevel::of(loads.iter().copied()).unwrap_or_default();
@@ -449,7 +451,7 @@ mod tests {
 
     #[test]
     fn the_thresholds_of_a_rule_count_in_the_history_too() {
-        let only_traffic = Thresholds { cpu_percent: None, bytes_per_second: Some(1_000_000) };
+        let only_traffic = Thresholds { cpu_percent: None, ..Thresholds::USUAL };
         let found = GuestUse::of(&history("..#.m.n."), Running, Some(only_traffic), &[]);
         assert_eq!(found.periods().count(), 1);
     }

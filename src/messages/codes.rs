@@ -79,7 +79,6 @@ macro_rules! codes {
 codes! {
     /// Why something is blocked, or what is wrong. [`BlockCode::definition`] says what follows.
     BlockCode {
-        AlwaysSends "always_sends"
         AnotherSpot "another_spot"
         BackupFailed "backup_failed"
         BackupHeldOff "backup_held_off"

@@ -60,7 +60,6 @@ codes! {
         StoragesMissing "storages_missing"
         Stopped "stopped"
         Thawed "thawed"
-        SendingChanged "sending_changed"
         UseChanged "use_changed"
         VotesSeen "votes_seen"
         WakeCardSeen "wake_card_seen"

@@ -32,7 +32,6 @@ pub const ROWS: &[Row] = &[
     ("guest/run", "run {to} (no host is woken for these hours)", ""),
     ("guest/run/none", "`run` is removed", ""),
     ("guest/in_use", "while in use: {to}", ""),
-    ("guest/in_use/none", "`in_use` is removed", ""),
     ("guest/in_use/ignore", "the load of these guests no longer counts as use", ""),
     ("guest/pinned/true", "pinned to their host", ""),
     ("guest/pinned/false", "no longer pinned", ""),

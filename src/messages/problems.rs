@@ -81,7 +81,7 @@ impl BlockCode {
 
             // Guests.
             GuestLeftPaused => urgent(Guests, AT_ONCE).until(GuestRuns).fault(Always),
-            AlwaysSends | DoorAddressWrong | GuestRunsOn => warning(Guests, CONFIRMATION_DELAY),
+            DoorAddressWrong | GuestRunsOn => warning(Guests, CONFIRMATION_DELAY),
             DoorAddressTaken => warning(Guests, CONFIRMATION_DELAY).until(DoorListens),
             DoorUnused | HostFenced => warning(Guests, AT_ONCE).until(QuietWeek),
             GuestWaits => warning(Guests, GUEST_WAITS_FOR).until(GuestRuns),
@@ -194,8 +194,8 @@ impl BlockCode {
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
             | Other(_) => Subject::Varies,
-            AlwaysSends | BackupRunning | Busy | BusyWhile | Ceph | CertificateEnds
-            | ConfigRose | DrainedLong | Evidence | GuestCannotCome | GuestCopy | GuestInUse
+            BackupRunning | Busy | BusyWhile | Ceph | CertificateEnds | ConfigRose
+            | DrainedLong | Evidence | GuestCannotCome | GuestCopy | GuestInUse
             | GuestLeftPaused | GuestLocked | GuestNeeded | GuestOff | GuestRunsOn | GuestStays
             | GuestWaits | Ha | HookFailed | HostFenced | HostFrozen | HostLost | HostMissing
             | HostNotReady | HoursLost | KnockUnread | LeaseSuspended | LowAbsent | Maintenance

@@ -12,8 +12,6 @@ use super::{Cpu, HostName, Vmid};
 pub struct GuestActivity {
     /// The guests whose use may matter.
     pub guests: BTreeMap<Vmid, LoadRecord>,
-    /// For the guests whose sending counts as use: their load by the other thresholds alone.
-    pub without_sending: BTreeMap<Vmid, LoadRecord>,
     /// The hosts with `idle:`, by the load that none of their guests accounts for.
     pub hosts: BTreeMap<HostName, LoadRecord>,
     /// Since when each VM has been seen suspended.

@@ -63,7 +63,7 @@ use crate::facts::Facts;
 use crate::facts::doors::knock;
 use crate::facts::guests::{pci_mappings, state_storage};
 use crate::facts::leases::requests;
-use crate::facts::usage::{activity, sending, waits};
+use crate::facts::usage::activity;
 use crate::facts::windows::cheapest;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
@@ -118,8 +118,6 @@ pub fn changes(
         ending::endings(facts),
         arrival::consequences(facts, &noticed),
         activity::changed(facts),
-        sending::changed(facts),
-        waits::begun(facts),
         booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),

@@ -76,11 +76,11 @@ pub use durations::{
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
-pub use entry::{BootCause, Entry, LeaveCause, Postponement, ScriptRun, Sending, StopCause, Wants};
+pub use entry::{BootCause, Entry, LeaveCause, Postponement, ScriptRun, StopCause, Wants};
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use guest::{
-    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RunOrigin, StopRequest,
+    EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RunOrigin, StopRequest,
 };
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};

@@ -315,7 +315,6 @@ fn report_in_every_turn(
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
 
-    findings.extend(crate::facts::usage::sending::constant_senders(ctx));
     findings.extend(crate::facts::hosts::wake_card::obstacles_of_tested_hosts(ctx));
     findings.extend(constraints::wakeable::report(ctx));
     findings.extend(constraints::machines::insufficient_tokens(ctx));

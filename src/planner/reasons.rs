@@ -12,7 +12,6 @@ pub(crate) mod booking;
 pub(crate) mod ceph;
 pub(crate) mod desired;
 pub mod idle;
-pub mod in_use;
 pub(crate) mod lease;
 mod notice;
 pub mod reason;
@@ -42,7 +41,6 @@ const SOURCES: &[Reasons] = &[
     signal::reasons,
     lease::reasons,
     booking::reasons,
-    in_use::reasons,
     upkeep::reasons,
     ceph::reasons,
 ];

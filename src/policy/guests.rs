@@ -35,10 +35,10 @@ section! {
         /// what happens if PVE refuses that. The default is `keep-awake` with `pinned`, and
         /// `shutdown` with `preemptible`.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
-        /// With `wait`, or with the keys below, the guest is not shut down, hibernated or moved by
-        /// a restart while it is in use. With `ignore`, the guest does not count as in use, however
+        /// With `wait` or the keys below, the guest is not shut down, hibernated or moved by a
+        /// restart while it is in use. With `ignore`, the guest does not count as in use, however
         /// busy it is.
-        "in_use" in_use: Option<InUse> = IN_USE, None;
+        "in_use" in_use: InUse = IN_USE, InUse::WAIT;
         /// The guest is never moved. Its host stays on while it runs, unless `otherwise` lets spot
         /// shut it down or hibernate it.
         "pinned" pinned: bool = FLAG, false;
@@ -84,14 +84,14 @@ impl GuestRule {
         self.edges.at(&self.run, at)
     }
 
-    /// Its settings under `in_use`, if it says to wait.
+    /// Its settings under `in_use`, unless the load of its guests counts nowhere as use.
     pub fn use_settings(&self) -> Option<&UseSettings> {
-        self.in_use.as_ref()?.settings()
+        self.in_use.settings().filter(|_| !self.preemptible)
     }
 
     /// Whether the load of its guests counts nowhere as use.
     pub fn ignores_load(&self) -> bool {
-        self.preemptible || self.in_use == Some(InUse::Ignore)
+        self.use_settings().is_none()
     }
 
     /// Its conditions on signals that a running guest provides.
@@ -233,8 +233,8 @@ fn report_contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Gu
         reader.warning(&fields.place(), message, "remove `restart`, or write `type: ct`");
     }
 
-    let waits_in_vain = rule.preemptible && rule.use_settings().is_some();
-    if waits_in_vain && let Some(at) = fields.given("in_use") {
+    let waits_in_vain = rule.preemptible && rule.in_use != InUse::Ignore;
+    if waits_in_vain && let Some(at) = fields.given("in_use").filter(|at| !reader.refused(at)) {
         let message = "a preemptible guest is stopped even while it is in use";
         reader.error(&at.key_place(), message, "remove `in_use`, or `preemptible`");
     }

@@ -155,8 +155,8 @@ section! {
 section! {
     /// When a host counts as unused.
     pub struct Idle: Copy {
-        /// The host is idle while its CPU usage and that of each guest is below this value, and
-        /// each guest has less than 1 MB/s of network and disk traffic.
+        /// The host is idle while its own CPU usage is below this value, and none of its guests is
+        /// in use. This value is also the default of their `in_use.cpu`.
         "below" below_percent: u32 = IDLE_SHARE, 0, needs IDLE_HELP;
         /// How long the host must be idle before it is powered off.
         "for" lasts: Duration = SOME_LENGTH, Duration::ZERO, needs IDLE_HELP;

@@ -17,8 +17,9 @@ use super::scalars::{self, ValueError};
 use crate::describe::Describe;
 use crate::duration_words::length;
 
-const CPU_HELP: &str = "write 1 to 100 percent, such as `5%`";
-const TRAFFIC_HELP: &str = "write bytes or bits a second, such as `20 kB/s` or `1 Mbit/s`";
+const CPU_HELP: &str = "write 1 to 100 percent, such as `5%`, or `ignore`";
+const TRAFFIC_HELP: &str =
+    "write bytes or bits a second, such as `20 kB/s` or `1 Mbit/s`, or `ignore`";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum InUse {
@@ -28,27 +29,34 @@ pub enum InUse {
     Ignore,
 }
 
+/// The value from which one measure of load is a sign of use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Threshold<T> {
+    From(T),
+    Ignore,
+}
+
 section! {
     /// When a guest counts as in use, and how long `spot` waits for it to become idle.
     pub struct UseSettings {
-        /// The guest is in use when its CPU usage reaches this value, such as `5%`. If you set any
-        /// of `cpu`, `traffic`, `sent` and `when`, spot checks only those that you set, and the
-        /// guest is in use when any of them applies.
-        "cpu" cpu_percent: Option<u32> = CPU, None;
-        /// The guest is in use when its network and disk traffic reaches this rate, such as `20
-        /// kB/s`.
-        "traffic" traffic: Option<BytesPerSecond> = TRAFFIC, None;
-        /// The guest is in use when it sends this much over the network, such as `30 kB/s`.
-        "sent" sent: Option<BytesPerSecond> = TRAFFIC, None;
+        /// The guest is in use when its CPU usage reaches this value, such as `25%`. The default is
+        /// 10 % of its CPUs or 90 % of one core, whichever is less; or `idle.below` of its host.
+        /// With `ignore`, its CPU usage does not count.
+        "cpu" cpu_percent: Option<Threshold<u32>> = CPU, None;
+        /// The guest is in use when its network and disk traffic reaches this rate: by default `1
+        /// MB/s`. With `ignore`, its traffic does not count.
+        "traffic" traffic: Option<Threshold<BytesPerSecond>> = TRAFFIC, None;
+        /// The guest is in use when it sends this much over the network: by default `30 kB/s`. With
+        /// `ignore`, this sign does not count.
+        "sent" sent: Option<Threshold<BytesPerSecond>> = TRAFFIC, None;
         /// The guest is in use while this condition is true, or its signal cannot be read: `streams
-        /// > 0`.
+        /// > 0`. With this key, only those of `cpu`, `traffic` and `sent` apply that you set.
         "when" when: Option<Condition> = CONDITION, None;
         /// The guest counts as idle after this long without activity: by default 20 minutes, or
         /// `idle.for` of its host.
         "quiet_for" quiet_for: Option<Duration> = SOME_LENGTH, None;
-        /// The longest time that spot postpones stopping a guest that is in use: by default 6
-        /// hours. It is a length, not a time of day. Without this key, spot waits up to 24 hours
-        /// for a guest that you started yourself.
+        /// The longest time that spot postpones stopping a guest that is in use. It is a length,
+        /// not a time of day. Without this key, spot waits for as long as the use lasts.
         "at_most" at_most: Option<Duration> = SOME_LENGTH, None;
     }
 }
@@ -57,6 +65,8 @@ section! {
 pub struct BytesPerSecond(pub u64);
 
 impl InUse {
+    pub const WAIT: InUse = InUse::Wait(UseSettings::USUAL);
+
     /// What it waits for, unless the load is ignored.
     pub fn settings(&self) -> Option<&UseSettings> {
         match self {
@@ -67,14 +77,44 @@ impl InUse {
 }
 
 impl UseSettings {
-    /// Whether it says what counts as use, so that the usual thresholds do not apply.
-    pub fn names_signs(&self) -> bool {
-        self.has_thresholds() || self.when.is_some()
+    pub const USUAL: UseSettings = UseSettings {
+        cpu_percent: None,
+        traffic: None,
+        sent: None,
+        when: None,
+        quiet_for: None,
+        at_most: None,
+    };
+
+    /// The value that applies for one of its thresholds; `None` if that sign does not count.
+    pub fn applied<T, U>(
+        &self,
+        threshold: Option<Threshold<T>>,
+        value: impl FnOnce(T) -> U,
+        default: U,
+    ) -> Option<U> {
+        match threshold {
+            Some(Threshold::From(from)) => Some(value(from)),
+            Some(Threshold::Ignore) => None,
+            None => self.when.is_none().then_some(default),
+        }
     }
 
-    /// Whether it sets a threshold for the guest's load.
-    pub fn has_thresholds(&self) -> bool {
-        self.cpu_percent.is_some() || self.traffic.is_some() || self.sent.is_some()
+    /// Whether it says itself what counts as use.
+    pub fn names_signs(&self) -> bool {
+        self.cpu_percent.is_some()
+            || self.traffic.is_some()
+            || self.sent.is_some()
+            || self.when.is_some()
+    }
+}
+
+impl<T: fmt::Display> Describe for Threshold<T> {
+    fn describe(&self) -> String {
+        match self {
+            Threshold::From(from) => from.to_string(),
+            Threshold::Ignore => "ignore".into(),
+        }
     }
 }
 
@@ -88,17 +128,14 @@ impl fmt::Display for BytesPerSecond {
     }
 }
 
-impl Describe for BytesPerSecond {
-    fn describe(&self) -> String {
-        self.to_string()
-    }
-}
-
 impl Describe for InUse {
     fn describe(&self) -> String {
         let Some(settings) = self.settings() else { return "ignore".into() };
         let given = [
-            settings.cpu_percent.map(|percent| format!("cpu {percent} %")),
+            settings.cpu_percent.map(|cpu| match cpu {
+                Threshold::From(percent) => format!("cpu {percent} %"),
+                Threshold::Ignore => "cpu ignore".into(),
+            }),
             settings.traffic.map(|rate| format!("traffic {}", rate.describe())),
             settings.sent.map(|rate| format!("sent {}", rate.describe())),
             settings.when.as_ref().map(|condition| format!("when {}", condition.describe())),
@@ -115,17 +152,29 @@ pub(super) const IN_USE: Notation<InUse> = Notation {
     read,
 };
 
-const CPU: Notation<u32> = value!(json!({"type": "string", "pattern": SOME_SHARE}), CPU_HELP, cpu);
+const CPU: Notation<Threshold<u32>> =
+    value!(threshold_schema(SOME_SHARE), CPU_HELP, |text| threshold(text, cpu));
 
-const TRAFFIC: Notation<BytesPerSecond> =
-    value!(json!({"type": "string", "pattern": BANDWIDTH}), TRAFFIC_HELP, traffic);
+const TRAFFIC: Notation<Threshold<BytesPerSecond>> =
+    value!(threshold_schema(BANDWIDTH), TRAFFIC_HELP, |text| threshold(text, traffic));
+
+fn threshold_schema(pattern: &str) -> serde_json::Value {
+    json!({"anyOf": [{"type": "string", "pattern": pattern}, {"enum": ["ignore"]}]})
+}
+
+fn threshold<T>(
+    text: &str,
+    read: fn(&str) -> Result<T, ValueError>,
+) -> Result<Threshold<T>, ValueError> {
+    if text == "ignore" { Ok(Threshold::Ignore) } else { read(text).map(Threshold::From) }
+}
 
 fn read(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<InUse> {
     if matches!(at.node.value, Value::Map(_)) {
         return nested(reader, at, ctx).map(InUse::Wait);
     }
     let waits = reader.one_of(at, &[("wait", true), ("ignore", false)])?;
-    Some(if waits { InUse::Wait(UseSettings::default()) } else { InUse::Ignore })
+    Some(if waits { InUse::WAIT } else { InUse::Ignore })
 }
 
 fn cpu(text: &str) -> Result<u32, ValueError> {
@@ -166,6 +215,7 @@ mod tests {
             ("{ traffic: 20 kB/s, at_most: 3h }", "wait (traffic 20 kB/s, at most 3 h)"),
             ("{ cpu: 5%, traffic: 8 Mbit/s }", "wait (cpu 5 %, traffic 1 MB/s)"),
             ("{ cpu: 20%, sent: 30 kB/s }", "wait (cpu 20 %, sent 30 kB/s)"),
+            ("{ cpu: ignore, sent: ignore }", "wait (cpu ignore, sent ignore)"),
             ("{ when: streams > 0, quiet_for: 5m }", "wait (when `streams > 0`, quiet for 5 min)"),
         ] {
             let reading = with_rule(&format!("otherwise: shutdown, in_use: {written}"));

@@ -57,7 +57,7 @@ pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
 pub use guests::{GuestRule, Match, STAYS_AFTER_GUEST};
 pub use hosts::{HostSettings, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
-pub use in_use::{BytesPerSecond, InUse, UseSettings};
+pub use in_use::{BytesPerSecond, InUse, Threshold, UseSettings};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use matching::Matcher;

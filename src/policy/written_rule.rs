@@ -6,8 +6,6 @@ use spot_yaml::flow;
 use spot_yaml::reader::Fields;
 use spot_yaml::yaml::Value;
 
-const THRESHOLD_KEYS: [&str; 3] = ["cpu", "traffic", "sent"];
-
 /// The place and the keys of a rule. The default is a rule without keys, for a guest that has none.
 #[derive(Clone, Debug, Default)]
 pub struct WrittenRule {
@@ -53,15 +51,11 @@ impl WrittenRule {
         WrittenRule { keys: [matches].into_iter().chain(others).collect(), ..self.clone() }
     }
 
-    /// The value of this key under `in_use`, as it is written.
-    pub fn use_value(&self, key: &str) -> Option<String> {
-        entries(&self.use_keys).find(|(written, _)| *written == key).map(|(_, value)| value)
-    }
-
-    /// The rule as an item of `guests:`, with these thresholds under `in_use` instead of its own.
-    pub fn with_thresholds(&self, thresholds: Vec<(&str, String)>) -> String {
-        let others = entries(&self.use_keys).filter(|(key, _)| !THRESHOLD_KEYS.contains(key));
-        self.with_in_use(flow::mapping(thresholds.into_iter().chain(others)))
+    /// The rule as an item of `guests:`, with these thresholds under `in_use`. Its other keys stay.
+    pub fn with_thresholds(&self, thresholds: &[(&str, String)]) -> String {
+        let others = entries(&self.use_keys)
+            .filter(|(key, _)| thresholds.iter().all(|(changed, _)| changed != key));
+        self.with_in_use(flow::mapping(thresholds.iter().cloned().chain(others)))
     }
 
     /// The rule as an item of `guests:`, with `in_use: ignore`.
@@ -90,7 +84,7 @@ fn entries(keys: &[(String, String)]) -> impl Iterator<Item = (&str, String)> {
 mod tests {
     use super::*;
     use crate::text::must_read;
-    use crate::{GuestRule, InUse, UseSettings};
+    use crate::{GuestRule, InUse, Threshold, UseSettings};
 
     const HEAD: &str = "timezone: UTC\nhosts:\n  host1: { tier: low }\nguests:\n";
 
@@ -114,16 +108,14 @@ mod tests {
         let policy = must_read(&format!("{HEAD}{block_style}"));
         let rule = &policy.guest_rules()[0];
 
-        let sent = rule.written.use_value("sent").expect("it has that key");
-        let printed = rule.written.with_thresholds(vec![("cpu", "27%".into()), ("sent", sent)]);
+        let printed = rule.written.with_thresholds(&[("cpu", "27%".into())]);
         let pasted = must_read(&format!("{HEAD}  {printed}\n"));
 
         let settings = UseSettings {
-            cpu_percent: Some(27),
-            traffic: None,
+            cpu_percent: Some(Threshold::From(27)),
             ..rule.use_settings().expect("it waits").clone()
         };
-        let expected = GuestRule { in_use: Some(InUse::Wait(settings)), ..rule.clone() };
+        let expected = GuestRule { in_use: InUse::Wait(settings), ..rule.clone() };
         assert_eq!(pasted.guest_rules(), [expected], "{printed}");
         assert_eq!(rule.written.place, "policy.yaml:5");
     }

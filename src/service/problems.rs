@@ -668,7 +668,6 @@ impl<S: Backend> Service<S> {
             let outcomes = Outcomes { status, policy, plan, seen, ledger };
             let ProblemList { counts, sleeps, .. } = &mut self.problems;
             findings.extend(outcomes.symptoms(counts, sleeps));
-            sleeps.advise_senders(&mut findings, &outcomes);
         }
 
         if let Some(policy) = policy {

@@ -84,7 +84,7 @@ pub struct Guest {
     pub(crate) architecture: String,
     /// The QEMU version of the host on which the guest was started.
     pub qemu: QemuVersion,
-    pub(crate) cores: u32,
+    pub cores: u32,
     /// The share of its processors that it uses.
     pub(crate) cpu: f64,
     /// The share of its memory that its host counts as used.

@@ -379,7 +379,7 @@ impl ScenarioRun {
         let mut service =
             Service::new(AnyBackend::new(simulation.backend(hooks)), store, self.settings.clone());
         service.set_doors(&self.doors);
-        self.use_watch.service_starts(&self.doors);
+        self.use_watch.service_starts();
         let readings = service.signals();
         readings.register(self.signals.keys());
 

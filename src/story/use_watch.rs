@@ -1,5 +1,5 @@
-//! Counts a broken rule when `spot` interrupts a guest whose rule says `in_use`, although the
-//! simulated cluster knows that it is in use.
+//! Counts a broken rule when `spot` interrupts a guest whose rule does not ignore its load, although
+//! the simulated cluster knows that it is in use.
 //!
 //! This is a second opinion, and shares no code with the planner. It objects only to clear cases:
 //! the use has gone on for long, the service could see it, and no limit can have been reached.
@@ -10,9 +10,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
-use spot_model::{Door, HostName, SignalValues, Vmid};
-use spot_planner::ledger::{Entry, LeaseOrigin, Ledger, Sending};
-use spot_policy::{GuestRule, GuestTraits, Policy, UseSettings};
+use spot_model::{HostName, SignalValues, Vmid};
+use spot_planner::ledger::{Entry, LeaseOrigin, Ledger};
+use spot_policy::{GuestRule, GuestTraits, Policy, Threshold, UseSettings};
 use spot_service::TurnReport;
 use spot_sim::guests::{Guest, GuestRunState};
 use spot_sim::{SafetyRule, World};
@@ -20,9 +20,10 @@ use spot_sim::{SafetyRule, World};
 /// `spot` has detected a use after this time: it ignores the first five minutes after a guest's
 /// start, and needs six more to see two bursts.
 const USE_DETECTION_TIME: Duration = Duration::from_mins(12);
-/// The manual's defaults for a rule that names no limit and no thresholds.
-const AT_MOST: Duration = Duration::from_hours(6);
-const CPU_PERCENT: u32 = 10;
+/// The manual's limit for a host that is booked to be off, and its default thresholds.
+const BOOKED_AT_MOST: Duration = Duration::from_hours(6);
+const CPU_PERCENT: f64 = 10.0;
+const ONE_CORE_PERCENT: f64 = 90.0;
 const BYTES_PER_SECOND: u64 = 1_000_000;
 const SENT_BYTES_PER_SECOND: u64 = 30_000;
 
@@ -37,18 +38,11 @@ pub(super) struct UseWatch {
     due_not_before: BTreeMap<HostName, Timestamp>,
     /// The guests that must not be interrupted in this turn.
     protected: BTreeSet<Vmid>,
-    /// The guests with a door at their own address, which implies `in_use: wait`.
-    behind_doors: BTreeSet<Vmid>,
 }
 
 impl UseWatch {
     /// A service that has just started has seen nothing yet.
-    pub fn service_starts(&mut self, doors: &BTreeMap<String, Door>) {
-        self.behind_doors = doors
-            .values()
-            .filter(|door| door.own_address.is_some())
-            .filter_map(Door::guest)
-            .collect();
+    pub fn service_starts(&mut self) {
         self.busy_since.clear();
     }
 
@@ -62,11 +56,6 @@ impl UseWatch {
     ) {
         self.protected.clear();
         let busy_before = std::mem::take(&mut self.busy_since);
-        if self.behind_doors.is_empty()
-            && policy.guest_rules().iter().all(|rule| rule.use_settings().is_none())
-        {
-            return;
-        }
 
         let now = world.now();
         for host in policy.hosts().keys().filter(|host| is_scheduled(policy, ledger, host, now)) {
@@ -81,16 +70,8 @@ impl UseWatch {
             let pool = guest.pool();
             let traits = GuestTraits { vmid, kind: guest.kind, name, tags: &tags, pool };
             let Some(rule) = policy.guest_rule(&traits) else { continue };
-            let is_implied = self.behind_doors.contains(&vmid) && !rule.ignores_load();
-            let implied = is_implied.then(UseSettings::default);
-            let Some(settings) = rule.use_settings().or(implied.as_ref()) else { continue };
-
-            let usual_sent = (!settings.names_signs()).then_some(SENT_BYTES_PER_SECOND);
-            let sent = settings.sent.map(|rate| rate.0).or(usual_sent);
-            let streams = sent.is_some_and(|sent| guest.sending_rate() > sent)
-                && guest.lasting_load(now).is_some()
-                && ledger.uses.sending.get(&vmid) != Some(&Sending::Constant);
-            if !streams && !is_busy(policy, settings, guest, sources, now) {
+            let Some(settings) = rule.use_settings() else { continue };
+            if !is_busy(policy, settings, guest, sources, now) {
                 continue;
             }
 
@@ -99,8 +80,10 @@ impl UseWatch {
             self.busy_since.insert(vmid, (host.clone(), since));
 
             let due = self.due_not_before.get(host).copied().unwrap_or(world.start());
-            let is_within_limit =
-                now + USE_DETECTION_TIME < due + settings.at_most.unwrap_or(AT_MOST);
+            let is_booked_off = ledger.host(host).booked_off_until(now).is_some();
+            let mut limits =
+                settings.at_most.into_iter().chain(is_booked_off.then_some(BOOKED_AT_MOST));
+            let is_within_limit = limits.all(|limit| now + USE_DETECTION_TIME < due + limit);
             let is_clear = since.max(guest.since) + USE_DETECTION_TIME <= now && is_within_limit;
             if is_clear && !is_overridden(policy, ledger, rule, host, traits) {
                 self.protected.insert(vmid);
@@ -162,15 +145,27 @@ fn is_busy(
         Some(None) | None => true,
     });
 
-    let (percent, rate) = if settings.names_signs() {
-        (settings.cpu_percent, settings.traffic.map(|rate| rate.0))
-    } else {
-        let idle = policy.host(&guest.host).and_then(|host| host.idle);
-        (Some(idle.map_or(CPU_PERCENT, |idle| idle.below_percent)), Some(BYTES_PER_SECOND))
+    let usual_percent = match policy.host(&guest.host).and_then(|host| host.idle) {
+        Some(idle) => f64::from(idle.below_percent),
+        None => CPU_PERCENT.min(ONE_CORE_PERCENT / f64::from(guest.cores)),
     };
+    let has_defaults = settings.when.is_none();
+    let percent = match settings.cpu_percent {
+        Some(Threshold::From(percent)) => Some(f64::from(percent)),
+        Some(Threshold::Ignore) => None,
+        None => has_defaults.then_some(usual_percent),
+    };
+    let rate = |threshold, usual| match threshold {
+        Some(Threshold::From(spot_policy::BytesPerSecond(rate))) => Some(rate),
+        Some(Threshold::Ignore) => None,
+        None => has_defaults.then_some(usual),
+    };
+
     let loaded = guest.lasting_load(now).is_some_and(|(share, bytes_per_second)| {
-        percent.is_some_and(|percent| share * 100.0 > f64::from(percent))
-            || rate.is_some_and(|rate| bytes_per_second > rate)
+        percent.is_some_and(|percent| share * 100.0 > percent)
+            || rate(settings.traffic, BYTES_PER_SECOND).is_some_and(|rate| bytes_per_second > rate)
+            || rate(settings.sent, SENT_BYTES_PER_SECOND)
+                .is_some_and(|rate| guest.sending_rate() > rate)
     });
     signalled || loaded
 }
@@ -261,6 +256,7 @@ script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
     fn only_a_clear_use_within_its_limit_must_not_be_interrupted() {
         for (in_use, minutes, expected) in [
             ("wait", 20, true),
+            ("wait", 600, true),
             ("wait", 2, false),
             ("ignore", 20, false),
             ("{ cpu: 50% }", 20, false),

@@ -239,6 +239,8 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
                 "spot waits for the guest to become idle, until {} at the latest.",
                 console.when(limit)
             ));
+        } else if in_use.awaited {
+            lines.push("spot waits for the guest to become idle.".to_owned());
         }
     }
 

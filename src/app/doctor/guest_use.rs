@@ -1,4 +1,4 @@
-//! Guests with a door or with `in_use`: whether `spot` can see that they are used.
+//! Whether `spot` can see the use of the guests that it would wait for.
 
 use spot_model::Door;
 use spot_planner::facts::Facts;
@@ -20,12 +20,13 @@ pub(super) async fn guest_use(
     }
 
     let facts = Facts::new(policy, &seen, &ledger, seen.at.civil);
-    let by_load: Vec<_> = facts.guests().filter(|guest| is_judged_by_load(*guest)).collect();
+    let by_load: Vec<_> =
+        facts.guests().filter(|guest| is_judged_by_load(&facts, *guest)).collect();
     let with_configs =
         observe_guest_configs(doctor, by_load.iter().map(|guest| guest.vmid)).await?;
 
     let mut results = findings
-        .start("guest_use", "the rules and configurations of guests with a door or with `in_use`");
+        .start("guest_use", "the rules and configurations of the guests that spot may stop");
     for guest in by_load {
         if let Some(finding) = uncounted_traffic(&with_configs, guest) {
             results.add_block(FindingState::Warning, finding);
@@ -41,7 +42,7 @@ pub(super) async fn guest_use(
         }
     }
 
-    for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {
+    for guest in facts.guests().filter(|guest| guest.has_door && guest.has_schedule()) {
         results.good(format!("a door starts guest {} outside its `run` hours too", guest.vmid));
     }
     Ok(())

@@ -38,13 +38,13 @@ const GUESTS_IN_A_CLUSTER: &str = "\n\
     # For a first rule, remove the # from the next line, and write the rule below it.\n\
     # guests:\n\
     #   - { match: { vmid: [100] }, pinned: true }                # never moved\n\
-    #   - { match: { tag: desktop }, prefer: [HOST], otherwise: shutdown, in_use: wait }\n\n";
+    #   - { match: { tag: desktop }, prefer: [HOST], otherwise: shutdown }\n\n";
 const GUESTS_ALONE: &str = "
 # What becomes of running guests when the host is to sleep; the first rule that matches counts.
 # They start again when the host is back. A guest without a rule keeps the host on.
 guests:
   # - { match: { tag: desktop }, otherwise: { hibernate: { else: shutdown } } }
-  - { match: { any: true }, otherwise: shutdown, in_use: wait }
+  - { match: { any: true }, otherwise: shutdown }
 
 ";
 

@@ -4,11 +4,6 @@ use crate::Row;
 
 pub(super) const ROWS: &[Row] = &[
     (
-        "always_sends",
-        "guest {guest} sends data all the time, so spot cannot tell from that whether it is in use",
-        "give it a rule with `in_use.cpu`, `in_use.traffic` and `in_use.sent` above its idle load; or name a signal in `in_use.when`",
-    ),
-    (
         "started_in_drain",
         "guest {guest} was started on {host}, but spot stops it again, because {host} is drained",
         "to let guests run there again: [spot undrain {host}]",

@@ -44,6 +44,11 @@ pub(super) const ROWS: &[Row] = &[
         "`spot history --week` shows what kept it on",
     ),
     (
+        "stays_on_daily/use",
+        "{host} has been waiting to sleep since {since}{cause}",
+        "`spot why {host}` shows what keeps it on",
+    ),
+    (
         "stays_on_daily/waits",
         "{host} has waited over an hour for guests in use on five days in a row. The last one was guest {vmid}",
         "if that is real work, nothing needs changing. Otherwise move the guest's scheduled jobs to hours in which {host} is on anyway. Or limit the wait with `in_use.at_most`. You then get a warning each time before that limit interrupts the guest",

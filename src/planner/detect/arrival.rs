@@ -26,7 +26,6 @@ use spot_policy::HostSettings;
 use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage, is_woken_after_boot};
 use super::{BOOT_MARGIN, boot_by_wake, proofs, reboots, watchdog};
 use crate::facts::priority::outage;
-use crate::facts::usage::waits;
 use crate::facts::{Facts, Guest, leases};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
@@ -35,6 +34,8 @@ use crate::ledger::{
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{GuestScope, ReasonSource, schedule, signal};
 
+/// How long a guest that a person has started keeps its host on, if it gets a day.
+const MANUAL_START_LEASE: Duration = Duration::from_hours(24);
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
 pub const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
 
@@ -365,7 +366,7 @@ fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 
 /// The lease that keeps a host on for a guest that was started manually. A guest that was only
 /// restarted gets the half hour of notice. Beyond its lease, a guest keeps its host on while it is
-/// in use (`reasons/in_use.rs`).
+/// in use like any other.
 fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
@@ -384,7 +385,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let lasts = if observed.is_some_and(|guest| was_restarted(facts, guest)) {
         NOTICE_BEFORE_SLEEP
     } else if start_gets_a_day(facts, host) {
-        waits::BROUGHT_UP_AT_MOST
+        MANUAL_START_LEASE
     } else {
         settings.lease
     };

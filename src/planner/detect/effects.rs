@@ -16,8 +16,8 @@ use spot_model::{HostName, Vmid};
 use super::links::link_speeds;
 use super::{out_of_reach, usual_hours};
 use crate::ledger::{
-    AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, HostRecord, Lease, LeaseOrigin,
-    LeaveCause, Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
+    AttemptKind, BY_HAND, BootCause, Effect, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause,
+    Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
 };
 
 /// A shutdown this close to the beginning of an outage, or a boot this close to its end, counts as
@@ -88,7 +88,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         // A restored lease replaces no other, and is no new request.
         Entry::LeaseOrPause { restored_since: Some(_), .. } => Vec::new(),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
-            entry.lease(at).map_or_else(Vec::new, |lease| effects_of_new_lease(ledger, host, lease))
+            entry.lease(at).map_or_else(Vec::new, |lease| vec![leases_with(ledger, host, lease)])
         }
         Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
             effects_of_guest_start(ledger, at, *guest, host, *by_others)
@@ -124,13 +124,6 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         }
         _others => Vec::new(),
     }
-}
-
-fn effects_of_new_lease(ledger: &Ledger, host: &HostName, lease: Lease) -> Vec<Effect> {
-    let brought_up = brought_up_by_lease(ledger, &lease);
-    let mut effects = vec![leases_with(ledger, host, lease)];
-    effects.extend(brought_up);
-    effects
 }
 
 fn effects_of_settled_request(
@@ -181,13 +174,9 @@ fn effects_of_guest_start(
     host: &HostName,
     by_others: bool,
 ) -> Vec<Effect> {
-    let mut effects: Vec<_> =
-        brought_up_by_start(ledger, at, guest, host, by_others).into_iter().collect();
     let on_request = !by_others && is_started_on_request(ledger, at, guest, host);
-    if on_request != ledger.guest(guest).started_on_request {
-        effects.push(Effect::StartedOnRequest(guest, on_request));
-    }
-    effects
+    let has_changed = on_request != ledger.guest(guest).started_on_request;
+    has_changed.then_some(Effect::StartedOnRequest(guest, on_request)).into_iter().collect()
 }
 
 /// The guests that ran on a host count as stopped with it, unless it returns without a boot.
@@ -355,57 +344,6 @@ fn has_same_holder(lease: &Lease, other: &Lease) -> bool {
 
 fn end_of(lease: &Lease) -> Timestamp {
     lease.until.unwrap_or(Timestamp::MAX)
-}
-
-/// A request without a named end for a guest that already runs counts like a new start by a person:
-/// the time for which its use keeps the host on begins again.
-fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
-    let guest = lease.guest?;
-    let record = ledger.guest(guest);
-    let is_open_request = !matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::Start);
-    if !is_open_request || record.runs().is_none() {
-        return None;
-    }
-
-    let used = record.brought_up.is_some_and(|earlier| earlier.used);
-    Some(Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
-}
-
-/// Records whether a person is behind the start of a guest. That is so if they started it, or if it
-/// started during a lease without a named end, for it or for its host. A guest that was only
-/// restarted, or that had stopped with its host, keeps its earlier record.
-fn brought_up_by_start(
-    ledger: &Ledger,
-    at: Timestamp,
-    guest: Vmid,
-    host: &HostName,
-    by_others: bool,
-) -> Option<Effect> {
-    let record = ledger.guest(guest);
-    let (with_end, without_end): (Vec<&Lease>, Vec<&Lease>) = ledger
-        .host(host)
-        .leases
-        .iter()
-        .filter(|lease| at < end_of(lease))
-        .partition(|lease| lease.origin == LeaseOrigin::Requested);
-    let has_named_end = with_end.iter().any(|lease| lease.guest == Some(guest))
-        && without_end.iter().all(|lease| lease.guest != Some(guest));
-    let has_open_lease =
-        without_end.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest));
-
-    let brought_up = if has_named_end {
-        None
-    } else if by_others && record.is_restarted_at(at) {
-        record.brought_up
-    } else if by_others || has_open_lease {
-        Some(BroughtUp { at, used: false })
-    } else if matches!(record.stopped(), Some((_, StopCause::WithHost))) {
-        record.brought_up
-    } else {
-        None
-    };
-
-    (brought_up != record.brought_up).then_some(Effect::BroughtUp(guest, brought_up))
 }
 
 /// Whether `spot` has started a guest, or woken its host, because somebody asked for that guest. A

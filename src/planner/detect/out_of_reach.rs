@@ -1,13 +1,16 @@
 //! Whether the guests of a lost host have stopped with it, or were only out of reach.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 
 use super::BOOT_MARGIN;
-use crate::facts::usage::waits::USUAL_WAIT_AT_MOST;
 use crate::ledger::{BeforeLoss, Effect, LeaveCause, Ledger, OffRecord, SavedRun};
+
+/// After a longer absence, a use is probably not the one for which the sleep was postponed.
+const SAME_USE_WITHIN: Duration = Duration::from_hours(6);
 
 /// Saves the runs of the guests on a host that has left without a shutdown.
 pub(super) fn effect_of_leave(ledger: &Ledger, host: &HostName, off: OffRecord) -> Option<Effect> {
@@ -51,8 +54,7 @@ pub(super) fn effect_of_return(
         .filter(|guest| ledger.may_still_run(*guest))
         .collect();
 
-    // After a long absence, a use is probably not the one for which the sleep was postponed.
-    let is_same_wait = !kept_running.is_empty() && at < before.lost_at + USUAL_WAIT_AT_MOST;
+    let is_same_wait = !kept_running.is_empty() && at < before.lost_at + SAME_USE_WITHIN;
     let postponement = before.postponement.filter(|_| is_same_wait);
     Some(Effect::BackInReach(host.clone(), kept_running, postponement))
 }

@@ -3,5 +3,4 @@
 pub mod activity;
 pub mod idle_level;
 pub mod load;
-pub mod sending;
 pub mod waits;

@@ -226,7 +226,6 @@ impl Ledger {
             Entry::GuestStartedByScript { guest, run, .. } => {
                 self.guest_mut(*guest).started_by_script(at, *run);
             }
-            Entry::GuestInUse { guest, .. } => self.guest_used(*guest),
             Entry::GuestGone { guest } => self.forget_guest(*guest),
             Entry::GuestKnown { guest, name, memory_bytes } => {
                 self.guest_known(*guest, name.clone(), *memory_bytes)
@@ -298,7 +297,6 @@ impl Ledger {
             | Entry::DoorReconnecting { .. }
             | Entry::ConditionChanged { .. }
             | Entry::UseChanged { .. }
-            | Entry::SendingChanged { .. }
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
             // Only its effects change the ledger.
@@ -343,7 +341,6 @@ impl Ledger {
             Effect::BackInReach(host, kept_running, postponement) => {
                 self.back_in_reach(&host, &kept_running, postponement)
             }
-            Effect::BroughtUp(guest, brought_up) => self.guest_mut(guest).brought_up = brought_up,
             Effect::StartedOnRequest(guest, on_request) => {
                 self.guest_mut(guest).started_on_request = on_request
             }

@@ -81,7 +81,6 @@ impl super::Ledger {
         for guest in self.guests.values_mut() {
             correction.shift(guest.last.iter_mut().map(|last| &mut last.at));
             correction.shift(guest.placed.iter_mut().map(|placed| &mut placed.at));
-            correction.shift(guest.brought_up.iter_mut().map(|start| &mut start.at));
             correction.shift(guest.stop_request.iter_mut().map(|stop| &mut stop.since));
             correction.shift(&mut guest.script_starts);
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));

@@ -91,8 +91,7 @@ impl DoorClients {
                     clients.opened_by = None;
                 }
             }
-            Entry::GuestInUse { guest, .. }
-            | Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } => {
+            Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } => {
                 for clients in self.0.values_mut() {
                     clients.note_use(*guest);
                 }

@@ -9,7 +9,7 @@ use spot_model::{HostName, Vmid};
 
 use super::entry::Postponement;
 use super::failure::AttemptKind;
-use super::guest::{BroughtUp, RunOrigin};
+use super::guest::RunOrigin;
 use super::host::OffRecord;
 use super::lease::Lease;
 use super::out_of_reach::BeforeLoss;
@@ -36,7 +36,6 @@ pub enum Effect {
     OutOfReach(HostName, BeforeLoss),
     /// A lost host is back. These guests have kept running, and its sleep is still postponed.
     BackInReach(HostName, BTreeSet<Vmid>, Option<Postponement>),
-    BroughtUp(Vmid, Option<BroughtUp>),
     StartedOnRequest(Vmid, bool),
     RunOrigin(Vmid, Option<RunOrigin>),
     /// This guest ran only for a request and its host is now off, so it is not started when the

@@ -110,32 +110,10 @@ impl StopCause {
     }
 }
 
-/// How the outgoing network traffic of a guest counts towards its being in use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Sending {
-    /// Since this time, sending is the only sign that the guest is in use.
-    Alone(Timestamp),
-    /// The guest has been sending for longer than a use may last, so sending no longer counts as
-    /// use.
-    Constant,
-}
-
-impl Sending {
-    pub fn alone_since(self) -> Option<Timestamp> {
-        match self {
-            Sending::Alone(since) => Some(since),
-            Sending::Constant => None,
-        }
-    }
-}
-
 /// A power-off that is put off because a guest is in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Postponement {
     pub due: Timestamp,
-    /// Nobody has scheduled this sleep: it follows from a change of the voter or of the pool.
-    pub is_saving: bool,
 }
 
 /// One event, serialised into the journal: a variant may gain optional fields and is never renamed.
@@ -639,12 +617,6 @@ pub enum Entry {
         script_of: Vmid,
         run: ScriptRun,
     },
-    /// A guest that a person brought up was seen in use for the first time.
-    GuestInUse {
-        guest: Vmid,
-        /// Until when its use keeps it running at the longest.
-        until: Timestamp,
-    },
     /// A guest, or a host with `idle:`, is in use from now on, or has been quiet since then.
     UseChanged {
         host: HostName,
@@ -652,18 +624,12 @@ pub enum Entry {
         guest: Option<Vmid>,
         quiet_since: Option<Timestamp>,
     },
-    /// What the network traffic of a guest says about its use has changed. `None`: it is a normal
-    /// sign of use again.
-    SendingChanged {
-        guest: Vmid,
-        sending: Option<Sending>,
-    },
-    /// A host stays on for a guest that is or may be in use, `until` then at the latest.
+    /// A host stays on for a guest that is or may be in use, and `until` then at the latest if that is set.
     SleepPostponed {
         host: HostName,
         guest: Vmid,
         is_in_use: bool,
-        until: Timestamp,
+        until: Option<Timestamp>,
         postponement: Postponement,
     },
     /// The host has stayed on, and its sleep is no longer due or no longer waits.

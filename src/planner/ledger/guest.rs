@@ -71,15 +71,6 @@ pub struct Home {
     pub since: Option<Timestamp>,
 }
 
-/// The record that a person brought a guest up: by a start, a power button, a packet, a door or a
-/// command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BroughtUp {
-    pub at: Timestamp,
-    /// It has been seen in use.
-    pub used: bool,
-}
-
 /// The last run of a guest, if a person ended it. If they start the guest again soon, that counts
 /// as the same run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,9 +164,6 @@ pub struct GuestRecord {
     /// The sleeping host that the HA manager has fenced to take it from there, and when.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fenced_host: Option<(HostName, Timestamp)>,
-    /// Set if a person brought it up for its last run, without naming an end.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub brought_up: Option<BroughtUp>,
     /// The host for whose test wake it was moved or stopped, and when.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub left_for_test: Option<(HostName, Timestamp)>,
@@ -327,7 +315,6 @@ impl GuestRecord {
 
     pub(super) fn started_by_script(&mut self, at: Timestamp, run: ScriptRun) {
         self.script_run = Some(run);
-        self.brought_up = None;
         keep_sample(&mut self.script_starts, at);
     }
 
@@ -345,7 +332,6 @@ impl GuestRecord {
 
     pub(super) fn stop_requested(&mut self, request: StopRequest) {
         self.stop_request = Some(request);
-        self.brought_up = None;
         self.failures.remove(&AttemptKind::Guest);
         self.failures.remove(&AttemptKind::Stop);
     }

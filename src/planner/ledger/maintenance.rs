@@ -36,6 +36,5 @@ impl GuestRecord {
 
         self.set_state(at, &last.host, GuestState::Stopped { how, beside });
         self.maintenance = Some(MaintenanceRun::Ended);
-        self.brought_up = None;
     }
 }

@@ -42,7 +42,6 @@ impl Entry {
             | Entry::GuestLeftPaused { guest, .. }
             | Entry::GuestHarmed { guest, .. }
             | Entry::GuestHarmDropped { guest, .. }
-            | Entry::GuestInUse { guest, .. }
             | Entry::GuestResumedForBackup { guest, .. }
             | Entry::GuestKeptAfterBackup { guest }
             | Entry::GuestMaintenanceBegan { guest, .. }
@@ -50,7 +49,6 @@ impl Entry {
             | Entry::GuestRestartedByHook { guest }
             | Entry::GuestStartedByScript { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
-            | Entry::SendingChanged { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
@@ -195,8 +193,6 @@ impl fmt::Display for Entry {
             Entry::OnFor { host, cause, .. } => demand::on_for(host, cause),
             Entry::PoolNeeds { host } => demand::pool_needs(host),
             Entry::PoolSpares { host, .. } => demand::pool_spares(host),
-            Entry::GuestInUse { guest, until } => demand::guest_in_use(*guest, *until),
-            Entry::SendingChanged { guest, sending } => demand::sending_changed(*guest, *sending),
             Entry::UseChanged { host, guest, quiet_since } => {
                 demand::use_changed(host, *guest, *quiet_since)
             }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::entry::{Entry, Postponement, Sending};
+use super::entry::{Entry, Postponement};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -19,8 +19,6 @@ pub enum LastUse {
 #[serde(default)]
 pub struct Uses {
     pub guests: BTreeMap<Vmid, LastUse>,
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub sending: BTreeMap<Vmid, Sending>,
     /// The last use of each host with `idle:`, since that host came up.
     pub hosts: BTreeMap<HostName, LastUse>,
     pub postponed: BTreeMap<HostName, Postponement>,
@@ -47,18 +45,6 @@ impl Uses {
                     None => self.hosts.insert(host.clone(), last),
                 };
             }
-            Entry::SendingChanged { guest, sending } => {
-                let alone_since = self.sending.remove(guest).and_then(Sending::alone_since);
-                if let Some(sending) = sending {
-                    self.sending.insert(*guest, *sending);
-                }
-
-                // The guest turns out to send all the time, so its real use ended when sending
-                // became the only sign of it.
-                if let (Some(since), Some(Sending::Constant)) = (alone_since, sending) {
-                    self.guests.insert(*guest, LastUse::Ended(since));
-                }
-            }
             Entry::SleepPostponed { host, guest, is_in_use, postponement, .. } => {
                 if !is_in_use {
                     self.spikes.insert(*guest, at);
@@ -83,7 +69,6 @@ impl Uses {
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
                 self.spikes.remove(guest);
-                self.sending.remove(guest);
                 self.lease_ends.remove(guest);
             }
             _others => {}

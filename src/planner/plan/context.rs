@@ -168,7 +168,7 @@ pub struct PlanDraft<'a> {
     /// Guests that no drain may interrupt now, because they are or may be in use.
     pub waited_for: BTreeSet<Vmid>,
     /// Until when at the latest a sleep waits for each guest in use.
-    pub use_limits: BTreeMap<Vmid, Timestamp>,
+    pub use_limits: BTreeMap<Vmid, Option<Timestamp>>,
     pub needs: NeedsState,
     collector: Collector,
     incoming: BTreeMap<HostName, IncomingGuests>,

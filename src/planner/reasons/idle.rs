@@ -17,7 +17,7 @@ use crate::facts::leases::{active, ended};
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
 use crate::facts::usage::activity::{
-    BUSY_STARTING_FOR, idle_rule, may_hide_a_use, measured_from, quiet_for, without_sending,
+    BUSY_STARTING_FOR, idle_rule, load_record, may_hide_a_use, measured_from, quiet_for,
 };
 use crate::facts::usage::load::{self, UseState};
 use crate::ledger::{Entry, Lease, PausedBy};
@@ -40,7 +40,7 @@ impl HostUse {
             facts.seen.activity.hosts.get(host).map(|record| (None, record, idle.lasts));
         // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
         let guests = facts.guests_on(host).filter_map(|guest| {
-            let record = without_sending(&facts.seen.activity, guest.vmid)?;
+            let record = load_record(facts, guest)?;
             Some((Some(guest.vmid), record, quiet_for(facts, guest).max(idle.lasts)))
         });
 

@@ -91,9 +91,6 @@ pub struct GuestRuleView {
     pub prefer: Vec<HostName>,
     pub otherwise: OtherwiseCode,
     pub pinned: bool,
-    /// It has the key `in_use`, whatever that says.
-    #[serde(default)]
-    pub has_in_use: bool,
     /// The condition of `in_use.when`.
     #[serde(default)]
     pub in_use_when: Option<String>,
@@ -113,7 +110,6 @@ impl From<&GuestRule> for GuestRuleView {
             prefer: rule.prefer.clone(),
             otherwise,
             pinned: rule.pinned,
-            has_in_use: rule.in_use.is_some(),
             in_use_when: when.map(ToString::to_string),
         }
     }

@@ -64,7 +64,6 @@ fn title_of(code: &BlockCode) -> Title {
         GuestWaits | GuestOff | GuestCannotCome => OfGuest("is not running as it should"),
         GuestRunsOn => OfGuest("is still running"),
         StartedInDrain => OfGuest("was started on a drained host"),
-        AlwaysSends => OfGuest("never stops sending data"),
         NeededNotReady | RunsWithout => Whole("A guest lacks something it needs"),
         NeedsCircle | NeedsUnknown | NeedsMismatch => Whole("A guest's needs are unclear"),
         DoorUnused | DoorInVain => Whole("Connections wake a guest that nobody uses"),

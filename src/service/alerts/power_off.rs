@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::problems::AT_ONCE;
-use spot_messages::{BlockCode, ReasonCode, StateCode, list};
+use spot_messages::{BlockCode, ReasonCode, StateCode};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::plan::SleepVerdict;
 use spot_planner::plan::hosts::coming_sleeps::{
-    END_OF_USE_ANNOUNCED, ExpectedPowerOff, has_use_ceased, is_end_announced,
+    END_OF_USE_ANNOUNCED, ExpectedPowerOff, is_end_announced,
 };
 use spot_planner::status::week::time_words;
 use spot_planner::status::{
@@ -108,20 +108,13 @@ impl<'s> Announcement<'s> {
     }
 
     fn has_use_ceased(&self) -> bool {
-        has_use_ceased(&self.reason.code, self.reason.since, self.end)
+        self.reason.code == ReasonCode::AtWork
     }
 
     /// Whether the power-off waits for this guest for as long as it is in use.
     fn waits_for(&self, guest: &GuestView) -> bool {
         let sleep = self.status.coming_sleeps.get(&self.host.name);
         sleep.is_some_and(|sleep| sleep.awaited_guests.contains(&guest.vmid))
-    }
-
-    /// Whether the power-off waits for this guest, or would do so if it came into use.
-    fn would_wait_for(&self, guest: &GuestView) -> bool {
-        let sleep = self.status.coming_sleeps.get(&self.host.name);
-        self.waits_for(guest)
-            || sleep.is_some_and(|sleep| sleep.protected_guests.contains(&guest.vmid))
     }
 
     /// Whether the host is due to go off only because a use has paused, and it is too early to
@@ -143,10 +136,7 @@ impl<'s> Announcement<'s> {
     }
 
     fn is_certain(&self) -> bool {
-        let is_limit_of_use = self.reason.code == ReasonCode::AtWork
-            && !self.has_use_ceased()
-            && self.time() == self.end;
-        is_limit_of_use || self.forecast().is_none_or(|forecast| forecast.is_certain)
+        self.forecast().is_none_or(|forecast| forecast.is_certain)
     }
 
     /// Whether the host is on for a guest, and that guest was shut down.
@@ -167,31 +157,13 @@ impl<'s> Announcement<'s> {
     }
 
     fn may_be_used(&self, guest: &GuestView) -> bool {
-        // A guest in which a person only types looks idle. So an idle guest counts as unused only
-        // if its rule has `in_use`, or if the host goes off at about its usual time.
-        if guest.in_use.is_none() && (rule_has_in_use(guest) || self.is_at_usual_time()) {
-            return false;
-        }
-
+        let Some(in_use) = guest.in_use else { return false };
         match self.reason.code {
-            // The holder of the lease was told its end, so it matters only to a guest in use
-            // that its rule does not protect.
-            ReasonCode::LeaseAwake => {
-                guest.in_use.is_some() && !(rule_has_in_use(guest) && self.waits_for(guest))
-            }
-            ReasonCode::Notice => guest.in_use.is_some() || self.host.was_asked_for,
-            ReasonCode::Knock => guest.in_use.is_some() || may_be_leased(guest, self.host),
-            _ => {
-                let is_busy = guest.in_use.is_some_and(|in_use| in_use.over_at.is_none());
-                is_busy || !self.has_use_ceased()
-            }
+            // The holder of the lease was told its end.
+            ReasonCode::LeaseAwake => !self.waits_for(guest),
+            ReasonCode::AtWork => in_use.over_at.is_none(),
+            _ => true,
         }
-    }
-
-    /// A window that was cut short, so that the host gets notice, does not end at its usual time.
-    fn is_at_usual_time(&self) -> bool {
-        let sleep = self.status.coming_sleeps.get(&self.host.name);
-        self.reason.code != ReasonCode::Notice && sleep.is_some_and(|sleep| sleep.follows_window)
     }
 
     /// What the power-off would have to wait for, as things stand.
@@ -240,12 +212,9 @@ impl<'s> Announcement<'s> {
             block.code == BlockCode::ZfsScan
                 || (block.code.is_lasting() && block.code != BlockCode::GuestNeeded)
         });
-        let may_cut_off_work = if waits_long {
-            self.interrupted_guests().any(|guest| guest.in_use.is_some())
-        } else {
-            // A person who pressed the power button was never told when the host goes off.
-            self.reason.code == ReasonCode::ByHand || self.interrupted_guests().next().is_some()
-        };
+        // A person who pressed the power button was never told when the host goes off.
+        let is_unexpected = self.reason.code == ReasonCode::ByHand && !waits_long;
+        let may_cut_off_work = is_unexpected || self.interrupted_guests().next().is_some();
         if may_cut_off_work { Severity::Warning } else { Severity::Remark }
     }
 
@@ -266,7 +235,10 @@ impl<'s> Announcement<'s> {
         let name = &self.host.name;
         let until = format!("{:.0}", self.end);
         let time = time_words(self.time(), self.is_certain());
-        let to_keep_on = |sentence| Wording { sentence, remedy: self.how_to_keep_it_on() };
+        let to_keep_on = |sentence| Wording {
+            sentence,
+            remedy: format!("to keep it on longer, run spot up {name}"),
+        };
 
         match self.prospect() {
             Prospect::NoLongerNeeded => {
@@ -300,24 +272,6 @@ impl<'s> Announcement<'s> {
                 }),
             },
         }
-    }
-
-    fn how_to_keep_it_on(&self) -> String {
-        let command = format!("to keep it on longer, run spot up {}", self.host.name);
-        let unprotected: Vec<_> = self
-            .interrupted_guests()
-            .filter(|guest| !rule_has_in_use(guest) && !self.would_wait_for(guest))
-            .map(|guest| format!("guest {}", guest.vmid))
-            .collect();
-
-        if self.reason.code == ReasonCode::AtWork || unprotected.is_empty() {
-            return command;
-        }
-        format!(
-            "{command}; spot waits while a guest is in use if its rule has `in_use: wait`, which is \
-             missing for {}",
-            list(&unprotected)
-        )
     }
 }
 
@@ -360,15 +314,6 @@ fn stops_with(guest: &GuestView, host: &HostView) -> bool {
         && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
 }
 
-fn rule_has_in_use(guest: &GuestView) -> bool {
-    guest.is_backup_server || guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
-}
-
-/// Whether a lease of `host` may be for this guest.
-fn may_be_leased(guest: &GuestView, host: &HostView) -> bool {
-    host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
-}
-
 /// The limit of the wait for `guest`, if it is due to be announced.
 fn near_use_limit(guest: &GuestView, status: &Status) -> Option<Timestamp> {
     guest.in_use?.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)
@@ -400,8 +345,8 @@ pub(super) fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Aler
             "guest {vmid} on {host} is still in use, but spot waits for it only until {limit:.0}"
         ),
         remedy: format!(
-            "to keep it running, run spot up --guest {vmid}; `at_most` under `in_use` sets this \
-             limit"
+            "to keep it running, run spot up --guest {vmid}; the limit comes from `in_use.at_most`, \
+             or from a booking to be off"
         ),
     };
     let key = AlertKey {

@@ -47,11 +47,9 @@ pub(super) fn is_step(entry: &Entry) -> bool {
 
         // Why hosts are needed. Their wakes and power-offs name the reason.
         Entry::ConditionChanged { .. }
-        | Entry::GuestInUse { .. }
         | Entry::OnFor { .. }
         | Entry::PoolNeeds { .. }
         | Entry::PoolSpares { .. }
-        | Entry::SendingChanged { .. }
         | Entry::UpkeepTried { .. }
         | Entry::UseChanged { .. } => true,
         Entry::VotersChosen { hosts, called } => hosts.is_empty() || !called.is_empty(),

@@ -20,6 +20,8 @@ use spot_planner::ledger::{BY_HAND, Effect, Entry, Ledger, Wants};
 use super::schema::SCHEMA;
 use super::{Journal, JournalError, from_nanoseconds, nanoseconds};
 
+const DROPPED_PROBLEMS: &[&str] = &["always_sends", "storage_undeclared"];
+
 /// The state after the last old entry, and the entries that have a new form, by number.
 struct Conversion {
     ledger: Ledger,
@@ -30,6 +32,7 @@ impl Journal {
     /// Converts the journal in one transaction.
     pub(super) fn migrate(&self) -> Result<(), JournalError> {
         let Conversion { ledger, rewritten } = self.conversion()?;
+        let problems = self.converted_problems()?;
         let snapshot = serde_json::to_string(&ledger).expect("a ledger is always JSON");
         let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
 
@@ -39,6 +42,10 @@ impl Journal {
                 transaction
                     .prepare_cached("UPDATE entries SET entry = ?2 WHERE seq = ?1")?
                     .execute(params![seq, entry.to_string()])?;
+            }
+
+            if let Some(problems) = &problems {
+                transaction.execute("UPDATE problems SET json = ?1", [problems.to_string()])?;
             }
 
             transaction.execute_batch("DELETE FROM snapshots; DROP TABLE IF EXISTS converted;")?;
@@ -89,6 +96,22 @@ impl Journal {
             schema_1::finish(&mut ledger);
         }
         Ok(Conversion { ledger, rewritten })
+    }
+
+    /// The saved problems without those that no longer exist, which nothing could ever end.
+    fn converted_problems(&self) -> Result<Option<Value>, JournalError> {
+        if self.number("SELECT count(*) FROM sqlite_schema WHERE name = 'problems'")? == 0 {
+            return Ok(None);
+        }
+
+        let without_dropped = |text: String| {
+            let mut saved: Value = serde_json::from_str(&text).ok()?;
+            saved.get_mut("tracked")?.as_array_mut()?.retain(|tracked| {
+                DROPPED_PROBLEMS.iter().all(|code| tracked["problem"]["code"] != *code)
+            });
+            Some(saved)
+        };
+        Ok(self.saved_problems()?.and_then(without_dropped))
     }
 
     /// The number of the last entry written in schema 1: 0 if there is none, and `i64::MAX` if the

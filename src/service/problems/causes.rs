@@ -15,10 +15,9 @@ use crate::alerts::{AlertKey, AlertTopic};
 /// The order in which problems are raised: each one after those that may explain it.
 pub(super) fn rank(problem: &Problem) -> u8 {
     if problem.severity == Severity::Remark {
-        return 6;
+        return 5;
     }
     match problem.code {
-        BlockCode::AlwaysSends => 5,
         BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 4,
         BlockCode::GuestWaits => 3,
         BlockCode::HostNotReady => 2,
@@ -117,13 +116,6 @@ fn explains(tracked: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) 
             let is_named = quoted.as_ref().zip(named.as_ref()).is_some_and(is_same_cause);
             stops_all
                 || (same_host && (is_same_news || is_named || keeps_its_host_on(tracked, now)))
-        }
-        // It would otherwise come and go every day, with the same remedy.
-        AlwaysSends => {
-            let guest = symptom.guest.map(|guest| guest.to_string());
-            let is_named = cause.details.iter().any(|detail| detail.guest == symptom.guest)
-                || quoted.as_ref().is_some_and(|quoted| is_use(quoted) && quoted.guest == guest);
-            cause.code == StaysOnDaily && is_named
         }
         BackupLost => {
             let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;

@@ -250,9 +250,8 @@ fn had_requests_since(door: &DoorView, opened: Timestamp) -> bool {
 
 /// Whether the ledger shows a use of `guest` in the wake that `began` at this time.
 fn was_used_since(guest: Vmid, ledger: &Ledger, began: Timestamp) -> bool {
-    let had_load = ledger.uses.guests.get(&guest).is_some_and(|last| match last {
+    ledger.uses.guests.get(&guest).is_some_and(|last| match last {
         LastUse::Ongoing => true,
         LastUse::Ended(at) => began < *at,
-    });
-    had_load || ledger.guest(guest).brought_up.is_some_and(|brought| brought.used)
+    })
 }

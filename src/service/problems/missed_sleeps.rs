@@ -1,5 +1,6 @@
-//! Reports a host that misses three sleeps in a row, whatever the cause. Each single wait may be
-//! just what the owner wants: a late film and a guest that is never idle look the same for one night.
+//! Reports a host that has waited a whole day for a guest in use, or that misses three sleeps in a row
+//! for any cause. A shorter wait may be just what the owner wants: a late film and a guest that is
+//! never idle look the same for one night.
 //!
 //! [`demand`] says what keeps a host on in one turn, and [`nights`] counts the sleeps that it has
 //! missed. [`loads`] remembers the load of guests, [`pattern`] judges it, [`remedy`] words the
@@ -41,14 +42,11 @@ const LONG_IDLE: Duration = Duration::from_hours(2);
 #[serde(default)]
 pub(super) struct SleepRecords {
     hosts: BTreeMap<HostName, HostNights>,
-    /// The load of the guests that always send, which cannot be measured while their host is off.
-    #[serde(rename = "sender_loads")]
-    senders: BTreeMap<Vmid, JudgedLoad>,
 }
 
 /// What of [`SleepRecords`] is worth a write to the journal when it changes.
 #[derive(Default, PartialEq)]
-pub(super) struct Revision(Vec<nights::Revision>, Vec<Vmid>);
+pub(super) struct Revision(Vec<nights::Revision>);
 
 #[derive(Default)]
 pub(super) struct MissedSleeps {
@@ -64,11 +62,7 @@ impl MissedSleeps {
     }
 
     pub fn revision(&self) -> Revision {
-        let SleepRecords { hosts, senders } = &self.records;
-        Revision(
-            hosts.values().map(HostNights::revision).collect(),
-            senders.keys().copied().collect(),
-        )
+        Revision(self.records.hosts.values().map(HostNights::revision).collect())
     }
 
     /// Follows one turn of an armed service, and returns the warnings about missed sleeps.
@@ -89,7 +83,13 @@ impl MissedSleeps {
             }
 
             let explained = remedy::explain(&facts, host, &causes);
-            let mut block = blocked!("stays_on_daily/sleeps", host, cause = explained.because);
+            let mut block = match nights.overdue_since() {
+                Some(since) => {
+                    let since = format!("{since:.0}");
+                    blocked!("stays_on_daily/use", host, since, cause = explained.because)
+                }
+                None => blocked!("stays_on_daily/sleeps", host, cause = explained.because),
+            };
             if !explained.remedy.is_empty() {
                 block = block.remedy(explained.remedy);
             }
@@ -149,30 +149,6 @@ impl MissedSleeps {
         let nights = problem.host.as_ref().and_then(|host| self.records.hosts.get(host));
         problem.code == BlockCode::StaysOnDaily
             && nights.is_some_and(|nights| nights.slept_on_time() > Some(since))
-    }
-
-    /// Adds the measured load and a rule to paste to each `always_sends` among the `findings`.
-    pub fn advise_senders(&mut self, findings: &mut [Alert], outcomes: &Outcomes<'_>) {
-        let Outcomes { status, policy, seen, ledger, .. } = *outcomes;
-        let facts = LazyCell::new(|| Facts::new(policy, seen, ledger, status.at));
-        let senders = &mut self.records.senders;
-        senders.retain(|guest, _| ledger.uses.sending.contains_key(guest));
-
-        let topic = AlertTopic::Blocked(BlockCode::AlwaysSends);
-        for finding in findings.iter_mut().filter(|finding| finding.key.topic == topic) {
-            let vmid = finding.key.guest.as_ref().and_then(|guest| guest.parse().ok()).map(Vmid);
-            let Some(guest) = vmid.and_then(|vmid| facts.guest(vmid)) else { continue };
-
-            let known = senders.get(&guest.vmid);
-            if known.is_none_or(|load| load.is_outdated(&facts, &guest.host, vmid))
-                && let Some(load) = self.loads.judge(&facts, &guest.host, Some(guest.vmid))
-            {
-                senders.insert(guest.vmid, load);
-            }
-            if let Some(load) = senders.get(&guest.vmid) {
-                remedy::advise_sender(finding, &facts, guest, load);
-            }
-        }
     }
 }
 

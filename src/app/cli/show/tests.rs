@@ -62,7 +62,7 @@ fn a_host_lists_the_problems_of_its_own_guests_with_their_details() {
                 sent: 30 kB/s } }`";
     let mut all = Status::blank(now);
     all.guests = vec![shown(200, "docker", "running", None)];
-    all.problems = serde_json::from_value(serde_json::json!([{ "code": "always_sends", "guest": 200,
+    all.problems = serde_json::from_value(serde_json::json!([{ "code": "guest_runs_on", "guest": 200,
         "kind": "guests", "severity": "warning", "since": now, "sentence": "it sends", "remedy": "",
         "details": [{ "guest": 200, "sentence": "it is never idle", "remedy": format!("add {rule}") }],
         "fault": false, "accepted": false }]))

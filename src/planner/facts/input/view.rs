@@ -47,24 +47,9 @@ pub struct Guest<'a> {
     pub record: &'a GuestRecord,
     pub phase: GuestPhase,
     pub rule: Option<&'a GuestRule>,
-    /// The kind of door that leads to the guest. If it has both kinds, `OwnAddress` counts.
-    pub door: Option<DoorKind>,
+    pub has_door: bool,
     /// It serves a storage of type `pbs`, by its rule or because it is the known server.
     pub is_backup_server: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum DoorKind {
-    /// An HTTP route or a TCP port of `spot`, which receives every request.
-    OfSpot,
-    /// A door at the guest's own address, which receives nothing while the guest runs.
-    OwnAddress,
-}
-
-impl DoorKind {
-    fn of(door: &spot_model::Door) -> DoorKind {
-        if door.own_address.is_some() { DoorKind::OwnAddress } else { DoorKind::OfSpot }
-    }
 }
 
 impl<'a> Guest<'a> {
@@ -82,7 +67,7 @@ impl<'a> Guest<'a> {
             record,
             phase,
             rule: None,
-            door: None,
+            has_door: false,
             is_backup_server: false,
         }
     }
@@ -241,18 +226,13 @@ impl<'a> Facts<'a> {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
             let traits = GuestTraits::of(*vmid, observed).or_known_name(|| record.name.as_deref());
-            let door = seen
-                .doors
-                .values()
-                .filter(|door| door.guest() == Some(*vmid))
-                .map(DoorKind::of)
-                .max();
+            let has_door = seen.doors.values().any(|door| door.guest() == Some(*vmid));
             let rule = matcher.rule(&traits);
             let is_backup_server = backup_guests.contains(vmid)
                 || rule.is_some_and(|rule| rule.serves.iter().any(|name| is_pbs(seen, name)));
             Guest {
                 rule,
-                door,
+                has_door,
                 is_backup_server,
                 ..Guest::without_rule(*vmid, observed, record, seen)
             }

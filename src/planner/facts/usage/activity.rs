@@ -14,12 +14,11 @@ use spot_model::{
     Answer, Cpu, GuestActivity, GuestKind, HostName, LoadFigures, LoadGap, LoadRecord, LoadSample,
     LoadStretch, Observation, Question, Tier, Vmid,
 };
-use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
+use spot_policy::{Condition, GuestRule, Idle, InUse, Policy, UseSettings};
 
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
-use crate::facts::input::view::DoorKind;
 use crate::facts::{Facts, Guest, GuestPhase};
-use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, Sending, StopCause};
+use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, StopCause};
 
 /// A host or guest that has just come up is busy with its own start: that alone is neither use nor
 /// idleness.
@@ -36,81 +35,10 @@ const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// them run.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
 
-/// The settings of `in_use: wait`: all defaults.
-static WAIT: UseSettings = UseSettings {
-    cpu_percent: None,
-    traffic: None,
-    sent: None,
-    when: None,
-    quiet_for: None,
-    at_most: None,
-};
-
-/// What counts as use of one guest, and when it is over.
-struct UseCriteria<'a> {
-    /// `None` if only its signal counts.
-    thresholds: Option<Thresholds>,
-    condition: Option<&'a Condition>,
-    quiet_for: Duration,
-}
-
-impl<'a> UseCriteria<'a> {
-    fn of(facts: &Facts<'_>, guest: Guest<'a>) -> UseCriteria<'a> {
-        let idle = idle_rule(facts, &guest.host);
-        let settings = use_settings(guest);
-        let thresholds = match settings.filter(|settings| settings.names_signs()) {
-            Some(explicit) if !explicit.has_thresholds() => None,
-            Some(explicit) => Some(Thresholds {
-                cpu_percent: explicit.cpu_percent,
-                bytes_per_second: explicit.traffic.map(|rate| rate.0),
-            }),
-            None => Some(idle.map_or(Thresholds::USUAL, idle_thresholds)),
-        };
-        let quiet_for =
-            settings.and_then(|settings| settings.quiet_for).or(idle.map(|idle| idle.lasts));
-
-        UseCriteria {
-            thresholds,
-            condition: settings.and_then(|settings| settings.when.as_ref()),
-            quiet_for: quiet_for.unwrap_or(USUAL_QUIET_FOR),
-        }
-    }
-}
-
-fn idle_thresholds(idle: Idle) -> Thresholds {
-    Thresholds { cpu_percent: Some(idle.below_percent), ..Thresholds::USUAL }
-}
-
-/// The settings under `in_use` of a guest's rule, if that says to wait. A door at the guest's own
-/// address implies it, because such a door hears no requests while the guest runs. So does serving
-/// a PBS storage, because the server verifies, prunes and collects garbage after a job has ended.
+/// The settings under `in_use` that apply to a guest, unless its rule ignores its load.
 pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
-    let rule = guest.rule?;
-    let is_implied = (guest.door == Some(DoorKind::OwnAddress) || guest.is_backup_server)
-        && !rule.ignores_load();
-    rule.use_settings().or(is_implied.then_some(&WAIT))
-}
-
-/// The outgoing bytes per second that are load for a guest, unless it always sends. That is its
-/// `in_use.sent`, or the usual rate if it has a door or `in_use` and its rule names no sign of use.
-pub fn watched_sent_rate(guest: Guest<'_>) -> Option<u64> {
-    match use_settings(guest) {
-        Some(settings) if settings.names_signs() => settings.sent.map(|rate| rate.0),
-        Some(_) => Some(load::SENT_BYTES_PER_SECOND),
-        None => guest.door.map(|_| load::SENT_BYTES_PER_SECOND),
-    }
-}
-
-/// How the outgoing traffic of a guest counts, according to the journal.
-pub(crate) fn sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
-    watched_sent_rate(guest)?;
-    facts.ledger.uses.sending.get(&guest.vmid).copied()
-}
-
-/// The outgoing bytes per second from which a guest has load; `None` if its outgoing traffic does
-/// not count.
-pub fn sending_threshold(facts: &Facts<'_>, guest: Guest<'_>) -> Option<u64> {
-    watched_sent_rate(guest).filter(|_| sending(facts, guest) != Some(Sending::Constant))
+    static USUAL: UseSettings = UseSettings::USUAL;
+    guest.rule.map_or(Some(&USUAL), GuestRule::use_settings)
 }
 
 /// The `idle:` of a host that may sleep.
@@ -123,55 +51,33 @@ pub(crate) fn idle_rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
 
 /// How long a guest must be quiet until its use is over.
 pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
-    UseCriteria::of(facts, guest).quiet_for
+    let own = use_settings(guest).and_then(|settings| settings.quiet_for);
+    own.or_else(|| Some(idle_rule(facts, &guest.host)?.lasts)).unwrap_or(USUAL_QUIET_FOR)
 }
 
-/// The thresholds from which a guest has load; `None` if only its signal counts.
-pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Thresholds> {
-    UseCriteria::of(facts, guest).thresholds
+/// The thresholds from which a guest has load. There are none if only its signal counts.
+pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
+    let Some(settings) = use_settings(guest) else { return Thresholds::default() };
+    let cores = guest.cpu.map_or(1, |cpu| cpu.cores);
+    Thresholds::of(settings, idle_rule(facts, &guest.host), cores)
 }
 
 /// The load of a guest as far as it has been watched.
 pub fn load_record<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> Option<&'a LoadRecord> {
-    match sending_threshold(facts, guest) {
-        Some(_) => facts.seen.activity.guests.get(&guest.vmid),
-        None => without_sending(&facts.seen.activity, guest.vmid),
-    }
+    facts.seen.activity.guests.get(&guest.vmid)
 }
 
-/// For how long a running guest has been seen without use. Traffic that never ends counts as use
-/// here.
+/// For how long a running guest has been seen without use.
 pub fn idle_for(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Duration> {
     let run = guest.record.runs()?;
-    let last_use = facts.seen.activity.guests.get(&guest.vmid).and_then(|record| record.last_use);
+    let last_use = load_record(facts, guest).and_then(|record| record.last_use);
     let since = last_use.into_iter().chain(facts.ledger.started).fold(run.at, Timestamp::max);
     Duration::try_from(facts.now.duration_since(since)).ok()
 }
 
-/// The load of a guest without the low threshold for what it sends.
-pub(crate) fn without_sending(activity: &GuestActivity, guest: Vmid) -> Option<&LoadRecord> {
-    activity.without_sending.get(&guest).or_else(|| activity.guests.get(&guest))
-}
-
 /// Whether a guest runs and is in use.
 pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
-    use_state_from(facts, guest, load_record(facts, guest))
-}
-
-/// Whether a guest is in use, and would not be without the low threshold for what it sends.
-pub(crate) fn is_in_use_only_by_sending(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let other_load = without_sending(&facts.seen.activity, guest.vmid);
-    use_state(facts, guest).is_in_use() && !use_state_from(facts, guest, other_load).is_in_use()
-}
-
-/// The state of use of a guest according to `record`, which may be that with or that without its
-/// outgoing traffic.
-pub(crate) fn use_state_from(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    record: Option<&LoadRecord>,
-) -> UseState {
-    let (Some(record), Some(run)) = (record, guest.record.runs()) else {
+    let (Some(record), Some(run)) = (load_record(facts, guest), guest.record.runs()) else {
         return UseState::Unused;
     };
 
@@ -180,7 +86,7 @@ pub(crate) fn use_state_from(
 
     // While measurements are missing, the guest counts as possibly in use, so that its host does
     // not begin to sleep. A drain or power-off that has begun is not called off for that.
-    let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
+    let is_awaited = record.sample == LoadSample::Awaited;
     let lacks_measurements = is_awaited || may_have_missed_a_burst(facts, guest, record);
     if lacks_measurements && !facts.is_leaving(&guest.host) {
         return state.max(UseState::Uncertain);
@@ -215,11 +121,7 @@ pub fn burst_watch(
     guest: Guest<'_>,
     record: Option<&LoadRecord>,
 ) -> Option<(Timestamp, Unwatched)> {
-    let delays_ends = use_settings(guest).is_some()
-        || guest.record.brought_up.is_some()
-        || guest.record.continued_run().is_some()
-        || idle_rule(facts, &guest.host).is_some();
-    if !delays_ends || thresholds(facts, guest).is_none() {
+    if thresholds(facts, guest).is_empty() {
         return None;
     }
 
@@ -277,8 +179,7 @@ pub fn observe(
     let mut activity = before.clone();
 
     if seen.guests.is_empty() && !seen.is_complete() {
-        let of_guests = activity.guests.values_mut().chain(activity.without_sending.values_mut());
-        for record in of_guests.chain(activity.hosts.values_mut()) {
+        for record in activity.guests.values_mut().chain(activity.hosts.values_mut()) {
             *record = load::after_sample(*record, LoadSample::Unmeasured, now);
         }
         return activity;
@@ -292,7 +193,6 @@ pub fn observe(
         .collect();
 
     activity.guests.clear();
-    activity.without_sending.clear();
     activity.hosts.clear();
     if !may_any_use_matter(policy, ledger) {
         return activity;
@@ -319,8 +219,7 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
             Some(record) => *record,
             None => guest_record_from_journal(facts.ledger, guest, facts.now),
         };
-        let min_sent_rate = watched_sent_rate(guest);
-        let record = next_guest_record(facts, guest, previous, min_sent_rate);
+        let record = next_guest_record(facts, guest, previous);
 
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
@@ -328,19 +227,6 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
             continue;
         }
         activity.guests.insert(guest.vmid, record);
-
-        // A second record ignores the outgoing traffic, to show whether that is the only load.
-        if min_sent_rate.is_some() {
-            let only_sends = sending(facts, guest).and_then(Sending::alone_since).is_some();
-            let previous = match before.without_sending.get(&guest.vmid) {
-                Some(record) => *record,
-                None if only_sends => record_from_journal(None, facts.now),
-                None => previous,
-            };
-            activity
-                .without_sending
-                .insert(guest.vmid, next_guest_record(facts, guest, previous, None));
-        }
     }
 }
 
@@ -359,17 +245,11 @@ fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Guest
     }
 }
 
-/// The record of a guest after this observation. From `min_sent_rate` bytes per second, sending is
-/// load.
-fn next_guest_record(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    previous: LoadRecord,
-    min_sent_rate: Option<u64>,
-) -> LoadRecord {
+/// The record of a guest after this observation.
+fn next_guest_record(facts: &Facts<'_>, guest: Guest<'_>, previous: LoadRecord) -> LoadRecord {
     let previous = ended_with_host(facts, guest, &previous).unwrap_or(previous);
     let figures = guest_figures(facts, guest, &previous);
-    let sample = guest_sample(facts, guest, figures, min_sent_rate);
+    let sample = guest_sample(facts, guest, figures);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
         load::after_load_at_start(previous, facts.now)
     } else {
@@ -416,7 +296,10 @@ fn with_gap(facts: &Facts<'_>, guest: Guest<'_>, record: LoadRecord) -> LoadReco
 
 /// Whether a stop or a restart of this rule's guests may have to wait because they are in use.
 fn may_wait(rule: &GuestRule) -> bool {
-    rule.in_use.is_some() || rule.otherwise.interrupts() || rule.restart || !rule.run.is_empty()
+    rule.in_use != InUse::WAIT
+        || rule.otherwise.interrupts()
+        || rule.restart
+        || !rule.run.is_empty()
 }
 
 /// Whether the use of a guest must be tracked: `spot` may interrupt the guest, or its host sleeps
@@ -432,16 +315,12 @@ pub(crate) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     if rule.ignores_load() {
         return false;
     }
-    is_watched || may_be_interrupted || rule.in_use.is_some()
+    is_watched || may_be_interrupted || rule.in_use != InUse::WAIT
 }
 
 /// The record of a guest as the journal has it, including a spike for which a sleep still waits.
 fn guest_record_from_journal(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadRecord {
-    // An older journal may have only the first use of a guest.
-    let was_used = guest.record.runs().is_some()
-        && guest.record.brought_up.is_some_and(|brought| brought.used);
-    let last_use = ledger.uses.guests.get(&guest.vmid).copied();
-    let mut record = record_from_journal(last_use.or(was_used.then_some(LastUse::Ongoing)), now);
+    let mut record = record_from_journal(ledger.uses.guests.get(&guest.vmid).copied(), now);
 
     // Since its own start, the service has seen for itself whether there was a spike.
     if let Some(&spike) = ledger.uses.spikes.get(&guest.vmid)
@@ -474,12 +353,7 @@ fn is_resting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// What this observation shows of a guest, of which it has measured `figures`.
-fn guest_sample(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    figures: Option<LoadFigures>,
-    min_sent_rate: Option<u64>,
-) -> LoadSample {
+fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, figures: Option<LoadFigures>) -> LoadSample {
     if facts.ledger.may_still_run(guest.vmid) {
         return LoadSample::Unmeasured;
     }
@@ -487,11 +361,10 @@ fn guest_sample(
         return LoadSample::Quiet;
     }
 
-    let criteria = UseCriteria::of(facts, guest);
-    let by_signal = criteria.condition.map(|condition| signal_sample(facts, condition));
-    let by_load = criteria
-        .thresholds
-        .map(|thresholds| load_sample(guest, figures, thresholds, min_sent_rate));
+    let condition = use_settings(guest).and_then(|settings| settings.when.as_ref());
+    let by_signal = condition.map(|condition| signal_sample(facts, condition));
+    let thresholds = thresholds(facts, guest);
+    let by_load = (!thresholds.is_empty()).then(|| load_sample(guest, figures, thresholds));
     // Right after a start, PVE does not report all measurements of a guest yet. So during that time
     // only a sample that shows load is kept.
     let by_load =
@@ -548,18 +421,16 @@ fn load_sample(
     guest: Guest<'_>,
     figures: Option<LoadFigures>,
     thresholds: Thresholds,
-    min_sent_rate: Option<u64>,
 ) -> LoadSample {
     let Some(LoadFigures { cpu, bytes_per_second: rate, sent_per_second: sent }) = figures else {
         return LoadSample::Unmeasured;
     };
 
-    let sends = sent.zip(min_sent_rate).is_some_and(|(sent, least)| sent >= least);
-    if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
+    if thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64, sent.unwrap_or(0) as f64) {
         return LoadSample::Load;
     }
 
-    let has_rate_threshold = thresholds.bytes_per_second.or(min_sent_rate).is_some();
+    let has_rate_threshold = thresholds.bytes_per_second.or(thresholds.sent_per_second).is_some();
     let needs_rate = has_rate_threshold && guest.traffic.is_some();
     if needs_rate && rate.is_none() { LoadSample::Awaited } else { LoadSample::Quiet }
 }
@@ -599,7 +470,7 @@ fn host_sample(
         .sum();
     let cpu = Cpu { used_millicores: cpu.used_millicores.saturating_sub(guest_millicores), ..cpu };
 
-    let is_load = idle_thresholds(idle).is_load(load::share(cpu), 0.0);
+    let is_load = load::share(cpu) >= f64::from(idle.below_percent) / 100.0;
     let sample = if is_load { LoadSample::Use } else { LoadSample::Quiet };
     (sample, Some(LoadFigures { cpu, bytes_per_second: None, sent_per_second: None }))
 }
@@ -607,9 +478,8 @@ fn host_sample(
 /// Whether the load of a guest is subtracted from that of its host. It is if the guest's rule
 /// ignores load or has its own thresholds, or if the guest's own record already judges this load.
 fn is_measured_separately(activity: &GuestActivity, guest: Guest<'_>) -> bool {
-    let sample = without_sending(activity, guest.vmid).map(|record| record.sample);
-    guest.rule.is_some_and(GuestRule::ignores_load)
-        || use_settings(guest).is_some_and(UseSettings::names_signs)
+    let sample = activity.guests.get(&guest.vmid).map(|record| record.sample);
+    use_settings(guest).is_none_or(UseSettings::names_signs)
         || matches!(sample, Some(LoadSample::Load | LoadSample::Unmeasured))
 }
 
@@ -617,9 +487,8 @@ fn is_measured_separately(activity: &GuestActivity, guest: Guest<'_>) -> bool {
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let journaled = &facts.ledger.uses;
     let mut entries = Vec::new();
-    for vmid in facts.seen.activity.guests.keys() {
+    for (vmid, record) in &facts.seen.activity.guests {
         if let Some(guest) = facts.guest(*vmid)
-            && let Some(record) = load_record(facts, guest)
             && let Some(last) = change_of_use(record, journaled.guests.get(vmid), facts.now)
         {
             entries.push(use_changed(&guest.host, Some(*vmid), last));

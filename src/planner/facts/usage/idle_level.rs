@@ -79,8 +79,9 @@ impl IdleLevel {
 impl From<UseThresholds> for Thresholds {
     fn from(thresholds: UseThresholds) -> Thresholds {
         Thresholds {
-            cpu_percent: Some(thresholds.cpu_percent),
+            cpu_percent: Some(thresholds.cpu_percent.into()),
             bytes_per_second: Some(thresholds.bytes_per_second),
+            sent_per_second: thresholds.sent_per_second,
         }
     }
 }

@@ -10,13 +10,17 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{Cpu, LoadRecord, LoadSample, LoadStretch};
+use spot_policy::{BytesPerSecond, Idle, UseSettings};
 
 /// Unless the policy says otherwise, a guest has load from this share of its processors.
 pub const USUAL_PERCENT: u32 = 10;
+/// In a guest with many processors, this share of a single one is load. A job on a graphics card
+/// takes no more.
+const ONE_CORE_PERCENT: f64 = 90.0;
 /// A guest also has load from this much traffic over its network cards and disks. An idle one only
 /// writes its logs.
 pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
-/// A guest that serves clients also has load while it sends this much over the network. Music takes
+/// A guest also has load while it sends this much over the network. Music takes
 /// about 40 kB/s, and a film 250 kB/s or more.
 pub const SENT_BYTES_PER_SECOND: u64 = 30_000;
 /// Load that lasts longer than this counts as use.
@@ -27,22 +31,55 @@ pub const BURST_RETURNS_WITHIN: Duration = Duration::from_mins(5);
 pub const SPIKES_DELAY_AT_MOST: Duration = Duration::from_mins(6);
 
 /// The levels from which a guest has load. Reaching one of them is enough.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Thresholds {
-    pub cpu_percent: Option<u32>,
+    pub cpu_percent: Option<f64>,
     pub bytes_per_second: Option<u64>,
+    pub sent_per_second: Option<u64>,
 }
 
 impl Thresholds {
+    /// The defaults for a guest with few processors.
     pub const USUAL: Thresholds = Thresholds {
-        cpu_percent: Some(USUAL_PERCENT),
+        cpu_percent: Some(USUAL_PERCENT as f64),
         bytes_per_second: Some(USUAL_BYTES_PER_SECOND),
+        sent_per_second: Some(SENT_BYTES_PER_SECOND),
     };
 
+    /// The thresholds of a guest with these settings and so many processors. `idle` is that of its
+    /// host.
+    pub fn of(settings: &UseSettings, idle: Option<Idle>, cores: u32) -> Thresholds {
+        let usual_percent = match idle {
+            Some(idle) => f64::from(idle.below_percent),
+            None => f64::from(USUAL_PERCENT).min(ONE_CORE_PERCENT / f64::from(cores.max(1))),
+        };
+        let rate =
+            |threshold, usual| settings.applied(threshold, |BytesPerSecond(rate)| rate, usual);
+
+        Thresholds {
+            cpu_percent: settings.applied(settings.cpu_percent, f64::from, usual_percent),
+            bytes_per_second: rate(settings.traffic, USUAL_BYTES_PER_SECOND),
+            sent_per_second: rate(settings.sent, SENT_BYTES_PER_SECOND),
+        }
+    }
+
+    /// Whether no load counts at all.
+    pub fn is_empty(self) -> bool {
+        self == Thresholds::default()
+    }
+
+    /// The threshold for the processors as it is shown.
+    pub fn whole_cpu_percent(self) -> Option<u32> {
+        self.cpu_percent.map(|percent| percent.round().max(1.0) as u32)
+    }
+
     /// Whether these measurements are load. `cpu_share` is 1 if all processors are busy.
-    pub fn is_load(self, cpu_share: f64, bytes_per_second: f64) -> bool {
-        self.cpu_percent.is_some_and(|percent| cpu_share >= f64::from(percent) / 100.0)
-            || self.bytes_per_second.is_some_and(|least| bytes_per_second >= least as f64)
+    pub fn is_load(self, cpu_share: f64, bytes_per_second: f64, sent_per_second: f64) -> bool {
+        let reaches =
+            |rate: f64, least: Option<u64>| least.is_some_and(|least| rate >= least as f64);
+        self.cpu_percent.is_some_and(|percent| cpu_share >= percent / 100.0)
+            || reaches(bytes_per_second, self.bytes_per_second)
+            || reaches(sent_per_second, self.sent_per_second)
     }
 }
 
@@ -174,6 +211,26 @@ mod tests {
         };
 
         samples.chars().zip(0..).map(next_state).collect()
+    }
+
+    #[test]
+    fn each_threshold_replaces_only_its_own_default() {
+        for (in_use, cores, expected) in [
+            ("wait", 4, (Some(10.0), Some(1_000_000), Some(30_000))),
+            ("wait", 18, (Some(5.0), Some(1_000_000), Some(30_000))),
+            ("{ cpu: 25% }", 18, (Some(25.0), Some(1_000_000), Some(30_000))),
+            ("{ sent: ignore }", 4, (Some(10.0), Some(1_000_000), None)),
+            ("{ when: streams > 0 }", 4, (None, None, None)),
+            ("{ when: streams > 0, traffic: 2 MB/s }", 4, (None, Some(2_000_000), None)),
+        ] {
+            let policy = spot_policy::text::must_read(&format!(
+                "hosts: {{ a: {{ tier: low }} }}\nguests: [{{ match: {{ any: true }}, in_use: {in_use} }}]"
+            ));
+            let found =
+                Thresholds::of(policy.guest_rules()[0].use_settings().unwrap(), None, cores);
+            let found = (found.cpu_percent, found.bytes_per_second, found.sent_per_second);
+            assert_eq!(found, expected, "{in_use} with {cores} cores");
+        }
     }
 
     #[test]

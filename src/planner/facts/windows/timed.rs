@@ -12,7 +12,7 @@ use spot_model::HostName;
 use crate::facts::guests::originals::original_of;
 use crate::facts::leases::{active, for_guest};
 use crate::facts::priority::pause::condition_counts_since;
-use crate::facts::usage::waits::{keeps_running, own_window_closes};
+use crate::facts::usage::waits::{self, own_window_closes};
 use crate::facts::{Facts, Guest};
 use crate::ledger::{LeaseOrigin, NOTICE_BEFORE_SLEEP};
 
@@ -147,7 +147,7 @@ fn outside_its_windows(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
         || has_notice_after_restart(facts, guest)
         || has_just_started
         || has_lease(facts, guest)
-        || keeps_running(facts, guest);
+        || waits::outside_windows(facts, guest).is_some();
     (!may_run).then(|| "none of its windows is open".to_owned())
 }
 

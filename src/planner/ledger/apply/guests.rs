@@ -88,12 +88,6 @@ impl Ledger {
         }
     }
 
-    pub(super) fn guest_used(&mut self, guest: Vmid) {
-        if let Some(brought_up) = &mut self.guest_mut(guest).brought_up {
-            brought_up.used = true;
-        }
-    }
-
     pub(super) fn guest_known(
         &mut self,
         guest: Vmid,

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use spot_model::{HostName, Hours, Vmid};
 
-use crate::ledger::{OnCause, Sending};
+use crate::ledger::OnCause;
 
 pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
     // Many blocks are whole sentences about the host.
@@ -20,25 +20,6 @@ pub(super) fn pool_needs(host: &HostName) -> String {
 
 pub(super) fn pool_spares(host: &HostName) -> String {
     format!("{host} is no longer needed for guests")
-}
-
-pub(super) fn guest_in_use(guest: Vmid, until: Timestamp) -> String {
-    format!(
-        "guest {guest} is in use, and is not stopped while that lasts, until \
-         {until:.0} at the latest"
-    )
-}
-
-pub(super) fn sending_changed(guest: Vmid, sending: Option<Sending>) -> String {
-    match sending {
-        Some(Sending::Alone(_)) => {
-            format!("guest {guest} counts as in use only because it sends data")
-        }
-        Some(Sending::Constant) => {
-            format!("guest {guest} never stops sending data, so that no longer counts as use")
-        }
-        None => format!("the data that guest {guest} sends counts as a normal sign of use again"),
-    }
 }
 
 pub(super) fn use_changed(
@@ -59,10 +40,11 @@ pub(super) fn sleep_postponed(
     host: &HostName,
     guest: Vmid,
     is_in_use: bool,
-    until: Timestamp,
+    until: Option<Timestamp>,
 ) -> String {
     if is_in_use {
-        format!("{host} stays on while guest {guest} is in use, until {until:.0} at the latest")
+        let limit = until.map_or(String::new(), |at| format!(", until {at:.0} at the latest"));
+        format!("{host} stays on while guest {guest} is in use{limit}")
     } else {
         format!("{host} stays on for some minutes, to see whether its guests are in use")
     }

@@ -16,7 +16,7 @@ use crate::facts::usage::activity::{awaits_first_measurement, use_state};
 use crate::facts::usage::load::SPIKES_DELAY_AT_MOST;
 use crate::facts::usage::waits;
 use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult};
-use crate::ledger::{NOTICE_BEFORE_SLEEP, Postponement};
+use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::tasks::has_only_brief_tasks;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
@@ -46,16 +46,11 @@ const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ComingSleep {
     pub verdict: SleepVerdict,
-    /// The power-off comes within half an hour after the end of a window, so at about the usual
-    /// time.
-    pub follows_window: bool,
     /// The host is expected to have the vote by then, which would keep it on.
     pub may_get_vote: bool,
     /// The guests that are in use, and for which the power-off waits if their use goes on.
     pub awaited_guests: Vec<Vmid>,
-    /// The guests for which the power-off would wait if they were in use by then.
-    pub protected_guests: Vec<Vmid>,
-    /// One of those has only just started, and may be in use already.
+    /// A guest for which it would wait has only just started, and may be in use already.
     pub awaits_measurement: bool,
     /// When the host really goes off. The service fills this in.
     pub forecast: Option<ExpectedPowerOff>,
@@ -79,10 +74,8 @@ impl ComingSleep {
     fn new(verdict: SleepVerdict, next_read: Timestamp) -> ComingSleep {
         ComingSleep {
             verdict,
-            follows_window: false,
             may_get_vote: false,
             awaited_guests: Vec::new(),
-            protected_guests: Vec::new(),
             awaits_measurement: false,
             forecast: None,
             next_read,
@@ -128,7 +121,6 @@ pub(in crate::plan) fn report(
         };
         let Some(sleep) = sleep else { continue };
 
-        let follows_window = follows_window(ctx, host, end);
         let voters_then =
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
         let may_get_vote = voters_then.contains(&host);
@@ -137,40 +129,16 @@ pub(in crate::plan) fn report(
             .filter(|guest| waits && use_state(ctx, *guest).is_in_use())
             .map(|guest| guest.vmid)
             .collect();
-        let protected_guests = protected_guests(ctx, host, end);
         let awaits_measurement = waits
-            && protected_guests
-                .iter()
-                .filter_map(|vmid| ctx.guest(*vmid))
-                .any(|guest| awaits_first_measurement(ctx, guest));
+            && ctx.running_on(host).any(|guest| {
+                waits::delays_sleep(ctx, guest) && awaits_first_measurement(ctx, guest)
+            });
         sleeps.insert(
             host.clone(),
-            ComingSleep {
-                follows_window,
-                may_get_vote,
-                awaited_guests,
-                protected_guests,
-                awaits_measurement,
-                ..sleep
-            },
+            ComingSleep { may_get_vote, awaited_guests, awaits_measurement, ..sleep },
         );
     }
     sleeps
-}
-
-fn protected_guests(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> Vec<Vmid> {
-    let sleep = Postponement { due: end, is_saving: false };
-    ctx.running_on(host)
-        .filter(|guest| waits::limit(ctx, *guest, sleep).is_some_and(|limit| end < limit))
-        .map(|guest| guest.vmid)
-        .collect()
-}
-
-fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> bool {
-    ctx.policy
-        .opening(host, end - NOTICE_BEFORE_SLEEP, &[])
-        .and_then(|(_, window)| window.closes)
-        .is_some_and(|closes| closes <= end)
 }
 
 fn judge_sleep(
@@ -305,7 +273,7 @@ pub fn is_end_announced(
         return false;
     }
 
-    if has_use_ceased(code, since, end) {
+    if *code == ReasonCode::AtWork {
         // The end of a use is announced only shortly before, and that of a brief use not at all.
         // Otherwise every pause in the use would cause an announcement.
         let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
@@ -323,10 +291,5 @@ pub fn is_end_announced(
         return is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over;
     }
 
-    matches!(code, ReasonCode::Notice | ReasonCode::AtWork)
-}
-
-/// Whether a reason ends because a use has ceased, and not at the limit of a use that goes on.
-pub fn has_use_ceased(code: &ReasonCode, since: Option<Timestamp>, end: Timestamp) -> bool {
-    *code == ReasonCode::AtWork && since != Some(end - waits::BROUGHT_UP_AT_MOST)
+    *code == ReasonCode::Notice
 }

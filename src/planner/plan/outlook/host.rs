@@ -25,8 +25,8 @@ use crate::facts::priority::outage;
 use crate::facts::priority::pause::{ActivePause, allows_staying_on, pause_against, pauses};
 use crate::facts::usage::activity::{WATCHES_FOR, use_state};
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
-use crate::facts::usage::waits::{self, USUAL_WAIT_AT_MOST};
-use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
+use crate::facts::usage::waits;
+use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, SHORTEST_SLEEP};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::machines;
 use crate::plan::constraints::rules::is_backup_running;
@@ -42,7 +42,7 @@ use crate::reasons::reason::wake_blocks::may_wake;
 use crate::reasons::{DesiredState, Reason, ReasonSource};
 
 /// A use or a passing block is assumed to last for this long at most.
-pub const MAX_UNKNOWN_LENGTH: Duration = USUAL_WAIT_AT_MOST;
+pub const MAX_UNKNOWN_LENGTH: Duration = Duration::from_hours(6);
 /// A guest that has a spike, or has not been measured yet, delays a sleep by this much at most
 /// unless it turns out to be in use.
 pub const USE_KNOWN_WITHIN: Duration = WATCHES_FOR.saturating_add(SPIKES_DELAY_AT_MOST);
@@ -560,11 +560,8 @@ pub(in crate::plan) fn awaited_guests<'a>(
     ctx: &PlanContext<'a>,
     host: &HostName,
 ) -> impl Iterator<Item = Guest<'a>> {
-    let sleep = Postponement { due: ctx.now, is_saving: ctx.quorum_hosts.keeps_on(host) };
     ctx.running_on(host).filter(move |guest| {
-        waits::may_be_interrupted(*guest)
-            && use_state(ctx, *guest) != UseState::Unused
-            && waits::limit(ctx, *guest, sleep).is_some()
+        use_state(ctx, *guest) != UseState::Unused && waits::delays_sleep(ctx, *guest)
     })
 }
 

@@ -1,11 +1,9 @@
 //! The sleep of a host waits while it would interrupt a guest that is in use.
 //!
-//! A sleep waits for a guest whose rule has `in_use`, and for one that a person brought up. A host
-//! with `idle:` waits for every guest, and so does a *saving*: a sleep that nobody has scheduled,
-//! which follows a change of the voter or of the hosts in the pool. `spot down`, `spot drain` and
-//! `rest_when` wait for none, and nothing waits for a guest that migrates live.
+//! `spot down`, `spot drain` and `rest_when` wait for no guest. Nothing waits for a guest that
+//! migrates live, or whose rule ignores its load.
 //!
-//! The moment at which the sleep was due is journaled, because every limit counts from it. A new
+//! The moment at which the sleep was due is journaled, because a limit counts from it. A new
 //! window or lease resets it. A backup or upkeep does not, as long as a guest stays in use.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,15 +23,12 @@ use crate::facts::usage::activity::{
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::facts::usage::waits::{self, SleepWatch};
 use crate::facts::windows::timed;
-use crate::facts::{Blocked, Blocker, Guest, blocked};
+use crate::facts::{Blocked, Blocker, Guest, GuestPhase, blocked};
 use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
-use crate::reasons::{GuestScope, Reason, ReasonSource, in_use};
+use crate::reasons::{Reason, ReasonSource};
 
-/// If a more expensive voter passes its vote on within this time after its own reasons have ended,
-/// its sleep still counts as scheduled, and not as a saving (see `is_saving`).
-const HANDOVER_WITHIN: Duration = Duration::from_mins(30);
 /// The pool makes its choice at least this often while it keeps a host for a guest in use.
 const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
 /// A postponement is over when nothing has waited for this long. A later sleep gets limits of its
@@ -53,10 +48,10 @@ enum Sleep {
     Far,
 }
 
-/// A guest for which a sleep waits, until `limit` at the latest.
+/// A guest for which a sleep waits.
 struct Wait {
     guest: Vmid,
-    limit: Timestamp,
+    limit: Option<Timestamp>,
     reason: Reason,
     is_in_use: bool,
 }
@@ -97,7 +92,7 @@ fn first_watch(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
 }
 
 /// Whether `host` must keep its vote or its guests for now, because its sleep would interrupt a
-/// guest in use. No host is then woken to replace it, until shortly before the limit of that wait.
+/// guest in use. No host is then woken to replace it, until shortly before any limit of that wait.
 /// A yes is noted in the host's watch, where `postpone` finds it later in the turn.
 pub fn defers_replacement(
     ctx: &PlanContext<'_>,
@@ -105,10 +100,12 @@ pub fn defers_replacement(
     watches: &mut SleepWatches,
 ) -> bool {
     let watch = &watches.get(host).copied().unwrap_or_default();
-    let waits = waits_of(ctx, host, watch, postponement(ctx, host, watch, ctx.now));
+    let waits = waits_of(ctx, host, watch, postponement(ctx, host, ctx.now));
     let keeps = waits.iter().any(|wait| {
         wait.is_in_use
-            && ctx.set_timer(wait.limit - NOTICE_BEFORE_SLEEP).is_running()
+            && wait
+                .limit
+                .is_none_or(|limit| ctx.set_timer(limit - NOTICE_BEFORE_SLEEP).is_running())
             && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
     });
 
@@ -140,8 +137,8 @@ pub fn postpone(draft: &mut PlanDraft<'_>, watches: &mut SleepWatches) -> StageO
 
         let sleep = sleep_of(ctx, host, watch);
         let postponement = match sleep {
-            Sleep::Due => postponement(ctx, host, watch, ctx.now),
-            Sleep::Soon(at) => postponement(ctx, host, watch, at),
+            Sleep::Due => postponement(ctx, host, ctx.now),
+            Sleep::Soon(at) => postponement(ctx, host, at),
             Sleep::Far => continue,
         };
         let mut waits = waits_of(ctx, host, watch, postponement);
@@ -174,8 +171,7 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 fn is_own_reason(reason: &Reason) -> bool {
-    let is_guest_in_use = reason.source == ReasonSource::Use && is_for_use_of_guest(reason);
-    reason.source.properties().is_own && !is_guest_in_use
+    reason.source.properties().is_own
 }
 
 /// The postponement in the journal, unless a new reason for `host` has ended it. A backup or upkeep
@@ -194,11 +190,6 @@ fn standing_postponement(ctx: &PlanContext<'_>, host: &HostName) -> Option<Postp
         .then_some(postponement)
 }
 
-/// Whether `reason` keeps its host on because a guest that a person brought up is in use.
-fn is_for_use_of_guest(reason: &Reason) -> bool {
-    reason.code == ReasonCode::AtWork && matches!(reason.guests, GuestScope::Only(_))
-}
-
 /// Whether the pool or the vote keeps the watched host on only because a guest is in use.
 fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, watch: &SleepWatch) -> bool {
     watch.kept_at.is_some_and(|at| ctx.now < at + POOL_REVIEW_INTERVAL)
@@ -210,7 +201,6 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Sleep
     let others = || {
         ctx.reasons(host)
             .iter()
-            .filter(|reason| !is_for_use_of_guest(reason))
             .filter(move |reason| !(is_postponed && reason.is_for_backups_or_upkeep()))
     };
     let is_kept_only_for_use = is_kept_for_guest_in_use(ctx, watch) && !has_own_reason(ctx, host);
@@ -226,33 +216,8 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Sleep
 }
 
 /// The postponement in the journal, or the one that would begin if the sleep is `due` then.
-fn postponement(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    watch: &SleepWatch,
-    due: Timestamp,
-) -> Postponement {
-    standing_postponement(ctx, host)
-        .unwrap_or_else(|| Postponement { due, is_saving: is_saving(ctx, host, watch) })
-}
-
-/// Whether the sleep of a host is a saving that nobody has scheduled: the host has stayed on beyond
-/// its own reasons, for its vote or for the pool.
-fn is_saving(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
-    let record = ctx.ledger.host(host);
-    let own_end = watch.own_reason_at;
-    let pool_end = record.on_periods.last().map(|period| period.until.unwrap_or(ctx.now));
-    let vote_end = if ctx.quorum_hosts.keeps_on(host) {
-        Some(ctx.now)
-    } else {
-        ctx.ledger.voters.passed.get(host).copied()
-    };
-
-    let handover = if ctx.quorum_hosts.is_usual(host) { Duration::ZERO } else { HANDOVER_WITHIN };
-    let outlasts = |end: Option<Timestamp>, margin: Duration| {
-        end > own_end.map(|own_end| own_end + margin) && end >= record.came_up
-    };
-    outlasts(pool_end, Duration::ZERO) || outlasts(vote_end, handover)
+fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postponement {
+    standing_postponement(ctx, host).unwrap_or(Postponement { due })
 }
 
 /// Whether a person or a `rest_when` wants the host off whatever its guests do. A lease that goes
@@ -260,11 +225,16 @@ fn is_saving(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool
 fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
     let Some(desired) = ctx.desired_state(host) else { return true };
     let record = ctx.ledger.host(host);
-    let is_sent_off =
-        desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
-
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch.own_reason_at);
+
+    let was_asked_for_since_down = || {
+        let lease_end = |guest: Guest<'_>| ctx.ledger.uses.lease_ends.get(&guest.vmid).copied();
+        ctx.running_on(host).any(|guest| lease_end(guest) > record.down_since())
+    };
+    let is_sent_off = desired.down().is_some()
+        && record.down_since() >= record.booted.max(record.came_up)
+        && !was_asked_for_since_down();
     let is_paused_by_signal = ctx
         .pausing_signal(host)
         .is_some_and(|(_, _, pause)| own_end.is_none_or(|end| end <= pause.since));
@@ -289,7 +259,7 @@ fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch)
 
     ctx.running_on(host)
         .filter(|guest| use_state(ctx, *guest) != UseState::Unused)
-        .filter(|guest| waits::may_be_interrupted(*guest))
+        .filter(|guest| waits::delays_sleep(ctx, *guest))
         .filter(|guest| !ctx.ledger.has_request_for(guest.vmid))
         .filter(|guest| timed::why_down(ctx, *guest).is_none())
         .collect()
@@ -305,17 +275,50 @@ fn waits_of(
     loaded_guests(ctx, host, watch)
         .into_iter()
         .filter_map(|guest| {
-            let limit = waits::limit(ctx, guest, sleep)?;
+            let limit = waits::limit(ctx, guest, sleep.due);
             let is_in_use = use_state(ctx, guest).is_in_use();
             let reason = if is_in_use {
-                in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
+                while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
             } else {
                 while_uncertain(ctx, guest, sleep, limit)?
             };
-            let reason = Reason { source: ReasonSource::Postponed, ..reason };
             Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
         })
         .collect()
+}
+
+/// The reason that a guest gives its host while it is in use, and until its `limit` at the latest.
+fn while_in_use(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    since: Timestamp,
+    limit: Option<Timestamp>,
+) -> Option<Reason> {
+    let vmid = guest.vmid;
+    let (until, text) = match use_state(ctx, guest) {
+        UseState::Active => {
+            let announced = limit.filter(|limit| *limit <= ctx.now + NOTICE_BEFORE_SLEEP);
+            // PVE shows it as stopped, and it is not known yet whether it will start again.
+            let text = if guest.phase == GuestPhase::Restarting {
+                coded!(REASONS, "at_work/was", guest = vmid)
+            } else {
+                coded!(REASONS, "at_work/guest", guest = vmid)
+            };
+            (announced, text)
+        }
+        UseState::Paused { over_at } => {
+            (Some(within(over_at, limit)), coded!(REASONS, "at_work/was", guest = vmid))
+        }
+        UseState::Uncertain | UseState::Unused => return None,
+    };
+
+    let reason = Reason::new(ReasonSource::Postponed, text, since);
+    let reason = Reason { used_guest: Some(vmid), until, latest_end: limit, ..reason };
+    limit.is_none_or(|limit| ctx.now < limit).then_some(reason)
+}
+
+fn within(at: Timestamp, limit: Option<Timestamp>) -> Timestamp {
+    limit.map_or(at, |limit| at.min(limit))
 }
 
 /// The reason to wait for a guest whose load may or may not turn out to be use. Such load delays a
@@ -325,15 +328,16 @@ fn while_uncertain(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     sleep: Postponement,
-    limit: Timestamp,
+    limit: Option<Timestamp>,
 ) -> Option<Reason> {
     let host = &guest.seen.host;
-    let use_ends = ctx.running_on(host).filter_map(|other| {
-        let over_at = load_record(ctx, other)?.last_use? + quiet_for(ctx, other);
-        Some(over_at.min(waits::limit(ctx, other, sleep)?).min(ctx.now))
-    });
+    let use_ends =
+        ctx.running_on(host).filter(|other| waits::delays_sleep(ctx, *other)).filter_map(|other| {
+            let over_at = load_record(ctx, other)?.last_use? + quiet_for(ctx, other);
+            Some(within(over_at, waits::limit(ctx, other, sleep.due)).min(ctx.now))
+        });
     let since = spikes_count_from(ctx, guest, use_ends.fold(sleep.due, Timestamp::max));
-    let until = limit.min(since + SPIKES_DELAY_AT_MOST);
+    let until = within(since + SPIKES_DELAY_AT_MOST, limit);
 
     let has_stopped_guests =
         ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some();
@@ -419,32 +423,18 @@ pub fn spare_guests_in_use(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacua
     }
 }
 
-/// Adds the reasons of `waits`, unless a guest already keeps its host on for as long. If any guest
-/// is in use, those that only may be in use add no reason.
+/// Adds the reasons of `waits`. If any guest is in use, those that only may be in use add none.
 fn add_reasons(draft: &mut PlanDraft<'_>, host: &HostName, mut waits: Vec<Wait>) {
     if waits.iter().any(|wait| wait.is_in_use) {
         waits.retain(|wait| wait.is_in_use);
     }
 
     for wait in waits {
-        if is_covered(&draft.context(), host, &wait) {
-            continue;
-        }
         if wait.is_in_use {
             draft.use_limits.insert(wait.guest, wait.limit);
         }
         draft.add_reason(host, wait.reason);
     }
-}
-
-/// Whether a guest that a person brought up keeps its host on for as long anyway.
-fn is_covered(ctx: &PlanContext<'_>, host: &HostName, wait: &Wait) -> bool {
-    let end = |reason: &Reason| reason.until.unwrap_or(Timestamp::MAX);
-    ctx.reasons(host).iter().any(|reason| {
-        is_for_use_of_guest(reason)
-            && reason.guests == GuestScope::Only(wait.guest)
-            && end(reason) >= end(&wait.reason)
-    })
 }
 
 /// The entry for a sleep that waits from now on.
@@ -458,13 +448,9 @@ fn entry_if_begun(
         return None;
     }
 
-    let counts_from_due = |wait: &&Wait| {
-        let has_use_settings = ctx.guest(wait.guest).and_then(use_settings).is_some();
-        has_use_settings || postponement.is_saving || !ctx.wanted(host)
-    };
     let &Wait { guest, limit, ref reason, is_in_use } =
-        waits.iter().filter(counts_from_due).max_by_key(|wait| (wait.is_in_use, wait.limit))?;
-    let until = if is_in_use { limit } else { reason.until.unwrap_or(limit) };
+        waits.iter().max_by_key(|wait| (wait.is_in_use, wait.limit.unwrap_or(Timestamp::MAX)))?;
+    let until = if is_in_use { limit } else { reason.until };
     Some(Entry::SleepPostponed { host: host.clone(), guest, is_in_use, until, postponement })
 }
 

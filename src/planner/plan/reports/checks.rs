@@ -17,7 +17,7 @@ use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
 use crate::facts::storages::served::{
     awaits_hook, is_mounted, may_disable_storages, served_by_guest,
 };
-use crate::facts::usage::activity::use_settings;
+use crate::facts::usage::activity::{use_matters, use_settings};
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
 
@@ -32,7 +32,8 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 
     let doors = ctx.seen.doors.iter().map(|(holder, door)| (Door::name(holder), &door.behind));
     found.extend(doors.filter_map(|(door, target)| door_without_target(ctx, door, target)));
-    found.extend(ctx.guests().filter_map(|guest| uncounted_traffic(ctx.seen, guest)));
+    let judged = ctx.guests().filter(|guest| is_judged_by_load(ctx, *guest));
+    found.extend(judged.filter_map(|guest| uncounted_traffic(ctx.seen, guest)));
     found
 }
 
@@ -216,16 +217,13 @@ pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -
 }
 
 /// Whether only the load that PVE reports tells when a guest is in use.
-pub fn is_judged_by_load(guest: Guest<'_>) -> bool {
-    use_settings(guest).is_some_and(|settings| settings.when.is_none())
+pub fn is_judged_by_load(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    use_matters(facts, guest) && use_settings(guest).is_some_and(|settings| settings.when.is_none())
 }
 
 /// The finding for a guest that is judged by its load, although its last known configuration has
 /// only passed-through network cards, whose traffic PVE does not count.
 pub fn uncounted_traffic(seen: &Observation, guest: Guest<'_>) -> Option<Blocked> {
-    if !is_judged_by_load(guest) {
-        return None;
-    }
     let config = seen.guest_facts(guest.vmid)?;
     let is_uncounted = config.macs.is_empty() && config.has_cards();
     is_uncounted.then(|| blocked!("traffic_uncounted", guest = guest.vmid))

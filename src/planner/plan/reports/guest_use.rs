@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::{LoadFigures, LoadSample, Vmid};
 
-use crate::facts::usage::activity::{load_record, sending_threshold, thresholds, use_state};
+use crate::facts::usage::activity::{load_record, thresholds, use_state};
 use crate::facts::usage::load::{UseState, share};
-use crate::facts::usage::waits::limit_outside_windows;
+use crate::facts::usage::waits;
 use crate::plan::context::PlanContext;
 
 /// The use of one guest.
@@ -18,13 +18,13 @@ use crate::plan::context::PlanContext;
 pub struct GuestUse {
     /// While it is quiet: when the use is over unless it goes on.
     pub over_at: Option<Timestamp>,
-    /// While an interruption waits for it: until when at the latest.
+    /// Whether a stop or a restart waits for it now.
+    pub awaited: bool,
+    /// Until when that waits at the latest, if the wait has a limit.
     pub limit: Option<Timestamp>,
     /// The share of its processors from which it has load, if that counts.
-    #[serde(default)]
     pub cpu_percent: Option<u32>,
     /// The traffic from which it has load, if that counts.
-    #[serde(default)]
     pub bytes_per_second: Option<u64>,
     /// The same for what it sends over the network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -99,21 +99,14 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
             UseState::Uncertain | UseState::Unused => continue,
         };
 
-        let limit = ctx
-            .use_limits
-            .get(&guest.vmid)
-            .copied()
-            .into_iter()
-            .chain(limit_outside_windows(ctx, guest))
-            .min();
+        let outside_windows = waits::outside_windows(ctx, guest).map(|wait| wait.limit);
+        let of_sleep = ctx.use_limits.get(&guest.vmid).copied();
+        let limit = of_sleep.into_iter().chain(outside_windows).flatten().min();
         for at in [over_at, limit].into_iter().flatten() {
             ctx.set_timer(at);
         }
 
         let thresholds = thresholds(ctx, guest);
-        let cpu_percent = thresholds.and_then(|thresholds| thresholds.cpu_percent);
-        let bytes_per_second = thresholds.and_then(|thresholds| thresholds.bytes_per_second);
-        let sent_bytes_per_second = sending_threshold(ctx, guest);
         let measured = load_record(ctx, guest)
             .filter(|record| !matches!(record.sample, LoadSample::Use | LoadSample::Unreadable))
             .and_then(|record| record.last_load)
@@ -122,10 +115,11 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
             guest.vmid,
             GuestUse {
                 over_at,
+                awaited: of_sleep.or(outside_windows).is_some(),
                 limit,
-                cpu_percent,
-                bytes_per_second,
-                sent_bytes_per_second,
+                cpu_percent: thresholds.whole_cpu_percent(),
+                bytes_per_second: thresholds.bytes_per_second,
+                sent_bytes_per_second: thresholds.sent_per_second,
                 measured,
             },
         );

@@ -406,7 +406,7 @@ fn server_never_started(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
 
 /// Whether `spot` or PVE may start a stopped `server` without a further command.
 fn may_be_started(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
-    let is_asked_for = server.door.is_some() || ctx.asked_for(server.vmid);
+    let is_asked_for = server.has_door || ctx.asked_for(server.vmid);
     if server.has_schedule() || is_asked_for || is_needed(ctx, server) {
         return true;
     }

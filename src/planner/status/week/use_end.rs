@@ -35,14 +35,16 @@ impl Published {
             .guests
             .iter()
             .filter(|guest| guest.host == host.name)
-            .filter_map(|guest| Some((guest.vmid, guest.in_use?.over_at, guest.in_use?.limit?)))
+            .filter_map(|guest| Some((guest.vmid, guest.in_use.filter(|in_use| in_use.awaited)?)))
+            .map(|(vmid, in_use)| (vmid, in_use.over_at, in_use.limit))
             .collect();
 
         let (end, idle_guests) = if awaited.iter().all(|(_, over_at, _)| over_at.is_some()) {
             let end = host.reasons_end()?;
             (end..=end, awaited.iter().map(|(vmid, ..)| *vmid).collect())
         } else if awaited.len() == host.reasons.len() {
-            (now..=awaited.iter().map(|(.., limit)| *limit).max()?, Vec::new())
+            let limits: Option<Vec<_>> = awaited.iter().map(|(.., limit)| *limit).collect();
+            (now..=limits?.into_iter().max()?, Vec::new())
         } else {
             return None;
         };

@@ -4,7 +4,9 @@ use jiff::Timestamp;
 use serde_json::{Map, Value, json};
 
 /// The effects that no longer exist.
-const DROPPED_EFFECTS: &[&str] = &["pause"];
+const DROPPED_EFFECTS: &[&str] = &["brought_up", "pause"];
+/// The kinds of notes that the history shows only among the details.
+const STEPS: &[&str] = &["guest_in_use", "host_wanted", "sending_changed"];
 
 type Fields = Map<String, Value>;
 
@@ -89,11 +91,30 @@ fn keep_as_note(kind: &str, fields: &mut Fields) {
                 field("why")
             ),
         ),
+        "guest_in_use" => (
+            guest.clone(),
+            format!(
+                "{guest} is in use, and is not stopped while that lasts, until {} at the latest",
+                time(field("until"))
+            ),
+        ),
+        "sending_changed" => {
+            let sentence = match fields.get("sending") {
+                Some(Value::Null) | None => {
+                    format!("the data that {guest} sends counts as a normal sign of use again")
+                }
+                Some(Value::String(_constant)) => {
+                    format!("{guest} never stops sending data, so that no longer counts as use")
+                }
+                Some(_alone) => format!("{guest} counts as in use only because it sends data"),
+            };
+            (guest.clone(), sentence)
+        }
         _ => return,
     };
 
     fields.insert("entry".into(), json!("note"));
     fields.insert("who".into(), json!(who));
     fields.insert("sentence".into(), json!(sentence));
-    fields.insert("is_step".into(), json!(kind == "host_wanted"));
+    fields.insert("is_step".into(), json!(STEPS.contains(&kind)));
 }

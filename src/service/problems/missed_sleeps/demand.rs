@@ -91,7 +91,13 @@ fn is_sent_off(desired: &DesiredState) -> bool {
 }
 
 fn while_on(outcomes: &Outcomes<'_>, view: &HostView, desired: &DesiredState) -> Demand {
-    let wants = desired.reasons.iter().filter_map(|reason| match role(reason) {
+    // A host keeps its vote and its guests for as long as its sleep waits for a guest in use.
+    let waits = desired.reasons.iter().any(|reason| reason.source == ReasonSource::Postponed);
+    let follows_from_wait = |reason: &&Reason| {
+        waits && matches!(reason.source, ReasonSource::Votes | ReasonSource::Pool)
+    };
+    let reasons = desired.reasons.iter().filter(|reason| !follows_from_wait(reason));
+    let wants = reasons.filter_map(|reason| match role(reason) {
         Role::Wanted(want) => Some(want),
         Role::Excuse | Role::Obstacle | Role::Passing => None,
     });

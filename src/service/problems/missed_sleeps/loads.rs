@@ -155,11 +155,11 @@ impl LoadHistory {
 }
 
 fn guest_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> SignThresholds {
-    let Some(thresholds) = activity::thresholds(facts, guest) else { return SignThresholds::new() };
+    let thresholds = activity::thresholds(facts, guest);
     [
-        (Sign::Cpu, thresholds.cpu_percent.map(u64::from)),
+        (Sign::Cpu, thresholds.whole_cpu_percent().map(u64::from)),
         (Sign::Traffic, thresholds.bytes_per_second),
-        (Sign::Sent, activity::watched_sent_rate(guest)),
+        (Sign::Sent, thresholds.sent_per_second),
     ]
     .into_iter()
     .filter_map(|(sign, threshold)| Some((sign, threshold?)))

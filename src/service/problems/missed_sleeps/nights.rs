@@ -59,6 +59,10 @@ pub(super) struct HostNights {
     slept_on_time: Option<Timestamp>,
     /// How long the host has waited for each guest with `at_most` since it last slept on time.
     waited: BTreeMap<Vmid, Duration>,
+    /// When a sleep first waited without a limit for each guest whose use has gone on since.
+    awaited_since: BTreeMap<Vmid, Timestamp>,
+    /// The earliest of those times, once it is a day ago. It is kept as long as `missed` is.
+    overdue_since: Option<Timestamp>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -114,7 +118,8 @@ pub(super) struct MissedBy<'a> {
 #[derive(PartialEq)]
 pub(super) struct Revision {
     missed: usize,
-    times: [Option<Timestamp>; 3],
+    times: [Option<Timestamp>; 4],
+    awaited_guests: usize,
     lost_night: Option<(Timestamp, Stage)>,
     night: Option<(Stage, usize)>,
     is_undecided: bool,
@@ -128,7 +133,8 @@ impl HostNights {
         let counted: Duration = kept_on.chain(self.waited.values().copied()).sum();
         Revision {
             missed: self.missed.len(),
-            times: [self.last_missed, self.late_night, self.slept_on_time],
+            times: [self.last_missed, self.late_night, self.slept_on_time, self.overdue_since],
+            awaited_guests: self.awaited_since.len(),
             lost_night: self.lost_night,
             night: self.night.as_ref().map(|night| (night.stage, night.obstacles.len())),
             is_undecided: self.undecided.is_some(),
@@ -142,7 +148,12 @@ impl HostNights {
     }
 
     pub fn has_missed_too_many(&self) -> bool {
-        self.missed.len() >= MISSED_IN_A_ROW
+        self.missed.len() >= MISSED_IN_A_ROW || self.overdue_since.is_some()
+    }
+
+    /// Since when the host has waited for a guest in use, if that is for a day or longer.
+    pub fn overdue_since(&self) -> Option<Timestamp> {
+        self.overdue_since
     }
 
     pub fn forget_present_night(&mut self) {
@@ -157,7 +168,7 @@ impl HostNights {
     /// The main causes, if the host has just missed one sleep too many. The first has cost the most.
     pub fn causes_to_report(&self, now: Timestamp) -> Vec<MissedBy<'_>> {
         let is_recent = self.last_missed.is_some_and(|at| now < at + WHOLE_DAY);
-        if self.missed.len() < MISSED_IN_A_ROW || !is_recent {
+        if !self.has_missed_too_many() || !is_recent {
             return Vec::new();
         }
 
@@ -209,8 +220,33 @@ impl HostNights {
 
         self.decide(turn);
         self.note_idle_guests(turn);
+        self.follow_long_uses(turn);
         if matches!(turn.demand, Demand::Wanted(Want::Window)) {
             self.lost_night = None;
+        }
+    }
+
+    /// Notes when a guest is still in use a day after a sleep began to wait for it. A window in
+    /// between changes nothing.
+    fn follow_long_uses(&mut self, turn: &Turn<'_>) {
+        self.awaited_since.retain(|guest, _| (turn.use_of)(Some(*guest)) != Use::Over);
+        if let Demand::Due { obstacles, .. } = &turn.demand {
+            let unlimited = obstacles.iter().filter(|obstacle| obstacle.limit.is_none());
+            let uses = unlimited.map(|obstacle| &obstacle.cause).filter(|cause| is_use(cause));
+            for guest in uses.filter_map(|cause| cause.guest) {
+                self.awaited_since.entry(guest).or_insert(turn.now);
+            }
+        }
+
+        if self.missed.is_empty() {
+            self.overdue_since = None;
+        } else if self.overdue_since.is_none() {
+            let active = self
+                .awaited_since
+                .iter()
+                .filter(|(guest, _)| (turn.use_of)(Some(**guest)) == Use::Active);
+            let earliest = active.map(|(_, since)| *since).min();
+            self.overdue_since = earliest.filter(|since| *since + WHOLE_DAY <= turn.now);
         }
     }
 

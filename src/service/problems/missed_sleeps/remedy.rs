@@ -12,7 +12,6 @@ use super::loads::JudgedLoad;
 use super::nights::{MissedBy, is_use};
 use super::pattern::{LoadPattern, Noise, Sign, SignThresholds};
 use super::rule::{self, Advice};
-use crate::alerts::Alert;
 
 const UNLESS_REAL: &str = "if that is real work, nothing needs changing";
 const ALREADY_CHANGED: &str = "the policy has been changed; this ends when the host sleeps on time";
@@ -74,26 +73,6 @@ pub(super) fn explain<'a>(
     }
 }
 
-/// Completes the `finding` that a guest always sends. Its sending no longer counts as use, so its
-/// host does sleep, but also during a film.
-pub(super) fn advise_sender(
-    finding: &mut Alert,
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    load: &JudgedLoad,
-) {
-    let otherwise = match &load.pattern {
-        LoadPattern::NeverIdle(advice) => {
-            finding.sentence += &format!(". {}", idle_load(&load.thresholds, advice));
-            rule::step(facts, guest, advice)
-        }
-        LoadPattern::Bursts | LoadPattern::Varying => finding.remedy.to_string(),
-        LoadPattern::Signal => return,
-    };
-    finding.remedy =
-        format!("if that is one long use, nothing needs changing. Otherwise {otherwise}").into();
-}
-
 /// `None` if the load looks like real work, or too little of it is known.
 fn diagnose<'a>(facts: &Facts<'_>, host: &HostName, by: &MissedBy<'a>) -> Option<Diagnosis<'a>> {
     let load = by.load?;
@@ -119,8 +98,8 @@ fn of_guest(facts: &Facts<'_>, guest: Guest<'_>, load: &JudgedLoad) -> Option<(S
                  video player"
             ),
             format!(
-                "name a signal for its use in `in_use.when`, or set only those of `in_use.cpu`, \
-                 `in_use.traffic` and `in_use.sent` that the bursts do not reach. `spot why {vmid}` \
+                "name a signal for its use in `in_use.when`, or set those of `in_use.cpu`, \
+                 `in_use.traffic` and `in_use.sent` to `ignore` that the bursts reach. `spot why {vmid}` \
                  shows its load"
             ),
         )),
@@ -194,7 +173,7 @@ fn name_causes<'a>(host: &HostName, causes: &[MissedBy<'a>]) -> Explanation<'a> 
     };
     let waits =
         list(uses.iter().map(|by| format!("{} for {}", about(by.time), subject(by.cause.guest))));
-    let because = [format!(". In those nights spot waited {waits}")]
+    let because = [format!(". In that time spot waited {waits}")]
         .into_iter()
         .chain(others.iter().map(|by| by.cause.sentence.clone()))
         .collect::<Vec<_>>()

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use spot_planner::facts::guests::own_rule::place_of_rule;
+use spot_planner::facts::usage::activity::use_settings;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::plan::rate_in_words;
-use spot_policy::{BytesPerSecond, WrittenRule};
+use spot_policy::BytesPerSecond;
 
 use super::pattern::{Sign, SignAdvice};
 
@@ -17,9 +18,9 @@ pub(super) type Advice = BTreeMap<Sign, SignAdvice>;
 /// The step that gives `guest` the advised thresholds, and what follows from it.
 pub(super) fn step(facts: &Facts<'_>, guest: Guest<'_>, advice: &Advice) -> String {
     let (place, written) = place_of_rule(facts, guest);
-    let thresholds = thresholds(&written, advice);
 
-    if thresholds.is_empty() && written.use_value("when").is_none() {
+    let has_signal = use_settings(guest).is_some_and(|settings| settings.when.is_some());
+    if !has_signal && advice.values().all(|of_sign| of_sign.threshold.is_none()) {
         return format!(
             "name a signal for its use in `in_use.when`, because no threshold can tell this load \
              from real work. Or, to stop the guest even while it is in use, run `spot edit`, and \
@@ -28,36 +29,23 @@ pub(super) fn step(facts: &Facts<'_>, guest: Guest<'_>, advice: &Advice) -> Stri
         );
     }
 
-    let rule = written.with_thresholds(thresholds);
+    let rule = written.with_thresholds(&thresholds(advice));
     format!("run `spot edit`, and {place}: `{rule}`. {}", consequence(advice))
 }
 
-/// The keys and values under `in_use`. A threshold that stays is printed as the owner wrote it.
-fn thresholds(written: &WrittenRule, advice: &Advice) -> Vec<(&'static str, String)> {
+/// The keys under `in_use` that the idle load reaches, with their new values.
+fn thresholds(advice: &Advice) -> Vec<(&'static str, String)> {
     let entry = |(sign, of_sign): (&Sign, &SignAdvice)| {
-        let threshold = of_sign.threshold?;
+        let rate = |rate| BytesPerSecond(rate).to_string();
         let (key, value) = match sign {
-            Sign::Cpu => ("cpu", format!("{threshold}%")),
-            Sign::Traffic => ("traffic", BytesPerSecond(threshold).to_string()),
-            Sign::Sent => ("sent", BytesPerSecond(threshold).to_string()),
+            Sign::Cpu => ("cpu", of_sign.threshold.map(|percent| format!("{percent}%"))),
+            Sign::Traffic => ("traffic", of_sign.threshold.map(rate)),
+            Sign::Sent => ("sent", of_sign.threshold.map(rate)),
         };
-        let kept = written.use_value(key).filter(|_| of_sign.noise.is_none());
-        Some((key, kept.unwrap_or(value)))
+        (key, value.unwrap_or_else(|| "ignore".to_owned()))
     };
 
-    // What is sent is a part of the traffic, so a use would reach that threshold first.
-    let threshold = |sign| advice.get(&sign).and_then(|of_sign| of_sign.threshold);
-    let is_redundant = |sign: Sign, of_sign: &SignAdvice| {
-        sign == Sign::Sent
-            && of_sign.noise.is_some()
-            && threshold(Sign::Traffic).is_some_and(|traffic| Some(traffic) <= of_sign.threshold)
-    };
-
-    advice
-        .iter()
-        .filter(|(sign, of_sign)| !is_redundant(**sign, of_sign))
-        .filter_map(entry)
-        .collect()
+    advice.iter().filter(|(_, of_sign)| of_sign.noise.is_some()).map(entry).collect()
 }
 
 /// The sentence about the uses that the new rule still notices, and those that it does not.
