@@ -18,6 +18,13 @@ pub struct GuestActivity {
     pub suspended: BTreeMap<Vmid, Timestamp>,
 }
 
+/// Whether the report of a host, which was read `at` that time, shows a user who is logged in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ObservedLogins {
+    pub is_anybody_in: bool,
+    pub at: Timestamp,
+}
+
 /// What one observation shows of a guest or host.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LoadSample {

@@ -41,7 +41,9 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use activity::{GuestActivity, LoadFigures, LoadGap, LoadRecord, LoadSample, LoadStretch};
+pub use activity::{
+    GuestActivity, LoadFigures, LoadGap, LoadRecord, LoadSample, LoadStretch, ObservedLogins,
+};
 pub use backup::{
     BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
 };
@@ -479,6 +481,8 @@ pub struct Observation {
     pub hosts: BTreeMap<HostName, ObservedHost>,
     /// What each host offers to guests.
     pub equipment: BTreeMap<HostName, ObservedEquipment>,
+    /// What the last report of each host says about logins.
+    pub logins: BTreeMap<HostName, ObservedLogins>,
     /// The hosts that are machines beside the cluster.
     pub machines: BTreeMap<HostName, MachineInfo>,
     /// The ways of `spot.yaml`, by name.
@@ -524,6 +528,7 @@ impl Observation {
             unready_since: BTreeMap::new(),
             hosts: BTreeMap::new(),
             equipment: BTreeMap::new(),
+            logins: BTreeMap::new(),
             machines: BTreeMap::new(),
             ways: BTreeMap::new(),
             send_failures: BTreeMap::new(),

@@ -5,7 +5,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{HostName, Vmid};
+use super::{HostName, Observation, Vmid};
 
 /// Who started a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,6 +81,16 @@ impl ObservedTask {
     /// none of them.
     pub fn may_back_up(&self, guest: Vmid) -> bool {
         self.kind == TaskKind::Backup && self.guest.is_none_or(|only| only == guest)
+    }
+
+    /// Whether it runs on `host`, or is the console of a guest there. PVE runs a console on the host
+    /// whose web interface is open.
+    pub fn concerns(&self, host: &HostName, seen: &Observation) -> bool {
+        let guest = self.guest.filter(|_| self.kind == TaskKind::Console);
+        self.host == *host
+            || guest
+                .and_then(|vmid| seen.guests.get(&vmid))
+                .is_some_and(|guest| guest.host == *host)
     }
 
     pub fn running(&self) -> bool {

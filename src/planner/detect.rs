@@ -62,6 +62,7 @@ pub(crate) use self::votes::{ledger_with_votes, ledger_without_report};
 use crate::facts::Facts;
 use crate::facts::doors::knock;
 use crate::facts::guests::{pci_mappings, state_storage};
+use crate::facts::hosts::logins;
 use crate::facts::leases::requests;
 use crate::facts::usage::activity;
 use crate::facts::windows::cheapest;
@@ -118,6 +119,7 @@ pub fn changes(
         ending::endings(facts),
         arrival::consequences(facts, &noticed),
         activity::changed(facts),
+        logins::changed(facts),
         booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),

@@ -365,6 +365,8 @@ pub enum Inhibitor {
     StayTag,
     /// A scrub or resilver of one of its ZFS pools.
     Zfs,
+    /// A person who is logged in to it.
+    Logins,
 }
 
 impl Inhibitor {
@@ -378,6 +380,7 @@ impl Inhibitor {
         ("ha", Inhibitor::Ha),
         ("stay_tag", Inhibitor::StayTag),
         ("zfs", Inhibitor::Zfs),
+        ("logins", Inhibitor::Logins),
     ];
 }
 

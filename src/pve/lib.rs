@@ -33,6 +33,7 @@ mod firewall;
 mod guest_config;
 mod history;
 mod interfaces;
+mod logins;
 mod network_layout;
 mod poll;
 mod probe;
@@ -215,6 +216,7 @@ struct ResultCache {
     reports: BTreeMap<String, (u64, Moment)>,
     /// What the last readable report of each host showed. It is kept longer than its evidence.
     equipment: BTreeMap<HostName, ObservedEquipment>,
+    logins: BTreeMap<HostName, spot_model::ObservedLogins>,
 }
 
 impl ResultCache {

@@ -552,6 +552,7 @@ impl PollResult {
             let mut observed = cache.equipment.get(&host).cloned().unwrap_or_default();
             observed.equipment.architecture = reported.and_then(|entry| entry.architecture.clone());
             seen.equipment.insert(host.clone(), observed);
+            seen.logins.extend(cache.logins.get(&host).map(|logins| (host.clone(), *logins)));
             seen.hosts.insert(host, entry);
         }
     }

@@ -228,7 +228,7 @@ impl<'a> ApiJob<'a> {
         let node = endpoints.node(host);
 
         let reported = Some(self.now());
-        let report = self.at(host, self.context.client.report(host, node)).await?;
+        let report = self.report(host).await?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node));
         self.got_inconsistent_report = matches!(evidence, Err(ReportError::Inconsistent(_)));
         let evidence = evidence.map_err(|why| format!("the report of {host}: {why}"))?;
@@ -236,6 +236,19 @@ impl<'a> ApiJob<'a> {
         let observed = ObservedEquipment { equipment: equipment::read(&report), reported };
         self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
         Ok(Answer::Evidence(evidence.into()))
+    }
+
+    /// Reads the report of `host`, and notes whether anybody is logged in there. If that cannot be
+    /// read, nobody is.
+    async fn report(&mut self, host: &HostName) -> Result<String, String> {
+        let endpoints = self.context.endpoints();
+        let report = self.at(host, self.context.client.report(host, endpoints.node(host))).await;
+
+        let users = report.as_ref().ok().and_then(|report| crate::logins::count(report));
+        let logins =
+            spot_model::ObservedLogins { is_anybody_in: users > Some(0), at: self.now().civil };
+        self.context.cache.borrow_mut().logins.insert(host.clone(), logins);
+        Ok(report?)
     }
 
     async fn other_nodes(&mut self, host: &HostName) -> Result<Answer, String> {
@@ -247,9 +260,7 @@ impl<'a> ApiJob<'a> {
 
     async fn reported_guests(&mut self, host: &HostName) -> Result<Answer, String> {
         self.require_address(host)?;
-        let endpoints = self.context.endpoints();
-        let call = self.context.client.report(host, endpoints.node(host));
-        let report = self.at(host, call).await?;
+        let report = self.report(host).await?;
         Ok(Answer::ReportedGuests(evidence::guests(&report)?, crate::wake_cards::read(&report)))
     }
 

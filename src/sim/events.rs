@@ -36,6 +36,8 @@ impl World {
             Event::HangInShutdown(host) => self.host_mut(host).hangs_in_shutdown = true,
             Event::BootTwice(host) => self.host_mut(host).boots_twice = true,
             Event::ComesBack(host) => self.host_mut(host).comes_back = true,
+            Event::Login(host) => self.host_mut(host).has_login = true,
+            Event::Logout(host) => self.host_mut(host).has_login = false,
             Event::KeepsUptime(host) => self.host_mut(host).keeps_uptime = true,
             Event::FiguresFreeze { host, lasting } => {
                 self.host_mut(host).reports_frozen_until = Some(now + lasting.0);
@@ -93,8 +95,9 @@ impl World {
                 self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));
                 self.queue_after(lasting.0, QueuedEvent::Replicated(*guest));
             }
-            Event::Task { host, kind, lasting } => {
-                let task = self.begin_task(host, kind, None, &Caller::root(), TaskAction::Nothing);
+            Event::Task { host, kind, guest, lasting } => {
+                let task =
+                    self.begin_task(host, kind, *guest, &Caller::root(), TaskAction::Nothing);
                 self.queue_after(lasting.0, QueuedEvent::Ends(task));
             }
             Event::Relocate { guest, to } => {

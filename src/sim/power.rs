@@ -179,6 +179,7 @@ pub struct Host {
     /// After its next power-off, the host starts by itself.
     pub(crate) comes_back: bool,
     pub(crate) keeps_uptime: bool,
+    pub(crate) has_login: bool,
     /// pvestatd hangs until then: the other hosts keep showing its last broadcast.
     pub(crate) reports_frozen_until: Option<Timestamp>,
     pub(crate) packets_to_lose: u32,
@@ -279,6 +280,7 @@ impl Host {
             boots_twice: false,
             comes_back: false,
             keeps_uptime: false,
+            has_login: false,
             reports_frozen_until: None,
             packets_to_lose: 0,
             architecture: file.architecture.clone(),
@@ -426,6 +428,7 @@ impl World {
             return;
         }
 
+        host.has_login = false;
         if !host.keeps_uptime {
             host.booted_at = now + kernel_starts;
         }

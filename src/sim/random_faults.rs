@@ -82,7 +82,7 @@ pub fn draw_machine_faults(
         let later = after + Duration::from_secs(random.u64(30..MENDED_WITHIN));
         let lasting = Span(Duration::from_secs(random.u64(5..900)));
         let events = match random.u8(0..8) {
-            0 | 1 => vec![Event::Task { host, kind: "verify".into(), lasting }],
+            0 | 1 => vec![Event::Task { host, kind: "verify".into(), guest: None, lasting }],
             2 => vec![Event::ApiDown { host, lasting }],
             3 => vec![Event::Reboot(host)],
             _ => power_fault(&mut random, host),
@@ -189,7 +189,7 @@ fn task_fault(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
             Some(host) => {
                 let kinds = ["aptupdate", "vzdump", "qmclone", "imgcopy", "srvrestart"];
                 let kind = random.choice(kinds).unwrap_or("aptupdate").to_owned();
-                vec![Event::Task { host, kind, lasting }]
+                vec![Event::Task { host, kind, guest: None, lasting }]
             }
             None => Vec::new(),
         },

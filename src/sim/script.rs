@@ -167,6 +167,9 @@ pub enum Event {
     ComesBack(HostName),
     /// From now on its uptime goes on through every boot, as that of PVE in a container does.
     KeepsUptime(HostName),
+    /// A person logs in to a host, as by SSH.
+    Login(HostName),
+    Logout(HostName),
     /// pvestatd hangs: the other hosts show outdated usage of the host and its guests.
     FiguresFreeze {
         host: HostName,
@@ -248,6 +251,8 @@ pub enum Event {
     Task {
         host: HostName,
         kind: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
         #[serde(rename = "for")]
         lasting: Span,
     },
@@ -591,6 +596,8 @@ impl Event {
             | Event::BootTwice(host)
             | Event::ComesBack(host)
             | Event::KeepsUptime(host)
+            | Event::Login(host)
+            | Event::Logout(host)
             | Event::NooutFor(host)
             | Event::OsdFails(host)
             | Event::OsdWorks(host)

@@ -26,6 +26,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a guest whose shutdown", "planner/ledger/durations", "POWER_OFF_WAITS_AT_MOST"),
     ("the watchdog", "planner/plan/constraints/inhibit/ha", "WATCHDOG_IDLE_DELAY"),
     ("a sleep that waits for", "planner/facts/usage/waits", "BOOKING_WAITS_AT_MOST"),
+    ("a login", "planner/facts/hosts/logins", "LOGIN_COUNTS_FOR"),
     ("a sleep that waits to see", "planner/facts/usage/load", "SPIKES_DELAY_AT_MOST"),
     ("a recovery of Ceph", "planner/plan/constraints/inhibit", "MAX_WAIT_FOR_RESILVER"),
     ("inactive placement groups", "planner/detect/ceph", "INACTIVE_AT_MOST"),

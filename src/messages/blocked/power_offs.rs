@@ -104,6 +104,16 @@ pub(super) const ROWS: &[Row] = &[
         "close that console if nothing runs in it, or stop its task in PVE",
     ),
     (
+        "task_running/guest_console",
+        "the console of guest {number} on {host} is open in PVE's web interface ({task})",
+        "close that console if nothing runs in it, or stop its task in PVE",
+    ),
+    (
+        "task_running/login",
+        "somebody is logged in to {host}; spot waits for that until {until} at the latest",
+        "log out there, or [spot down {host}]; to ignore logins, set `inhibit: {logins: false}` for {host}",
+    ),
+    (
         "ha",
         "the HA manager still counts {sids} as active on {host}; at a shutdown ({policy}) {what}",
         "`ha-manager status` shows their state; migrate them, or `ha-manager set {sid} --state ignored`",

@@ -1,6 +1,7 @@
 //! What a host costs, whether it is ready, and whether it can be woken.
 
 pub mod cost;
+pub(crate) mod logins;
 pub mod readiness;
 pub mod sender;
 pub mod wake_card;

@@ -155,6 +155,7 @@ impl Ledger {
             | Entry::WakeVouched { host, .. }
             | Entry::WakeCardSeen { host, .. }
             | Entry::HealthSeen { host, .. }
+            | Entry::LoginsChanged { host, .. }
             | Entry::UpkeepTried { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }

@@ -70,7 +70,7 @@ impl super::Ledger {
                 correction.shift(off.gone.iter_mut().chain([&mut off.at]));
             }
             correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
-            correction.shift(&mut host.joined_before_loss);
+            correction.shift(host.joined_before_loss.iter_mut().chain(&mut host.login_since));
             correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.plug_restored));
             let holds = host.hold.iter_mut().chain(&mut host.drain_during_freeze);
             correction.shift(holds.map(|hold| &mut hold.since));

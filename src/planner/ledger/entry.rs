@@ -471,6 +471,11 @@ pub enum Entry {
         host: HostName,
         print: String,
     },
+    /// The report of the host shows that somebody is logged in, or no longer does.
+    LoginsChanged {
+        host: HostName,
+        logged_in: bool,
+    },
     /// The ZFS pools or the certificates of a host have changed.
     HealthSeen {
         host: HostName,

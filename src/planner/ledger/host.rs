@@ -128,6 +128,9 @@ pub struct HostRecord {
     pub drains: Vec<DrainCommand>,
     /// Set once the manual shutdown that is recorded in `off` no longer keeps the host off.
     pub shutdown_ended: bool,
+    /// When a login was first seen since there was none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub login_since: Option<Timestamp>,
     /// Its freeze, or else its drain.
     #[serde(rename = "mark")]
     pub hold: Option<HoldRecord>,
@@ -506,6 +509,7 @@ impl HostRecord {
             }
             Entry::WakeVouched { print, .. } => self.set_proof(print),
             Entry::WakeCardSeen { card, wol, .. } => self.card.seen(card, *wol),
+            Entry::LoginsChanged { logged_in, .. } => self.login_since = logged_in.then_some(at),
             Entry::HealthSeen { health, .. } => self.upkeep.update(health.clone()),
             Entry::UpkeepTried { chore, until, .. } => self.upkeep.tried(*chore, *until),
             Entry::WayTried { way, woke, .. } => {
@@ -583,6 +587,7 @@ impl HostRecord {
         }
 
         self.set_membership(at, false);
+        self.login_since = None;
         self.expected = None;
         self.declined = None;
         self.failures.remove(&AttemptKind::PowerOff);

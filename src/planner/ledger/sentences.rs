@@ -186,6 +186,7 @@ impl fmt::Display for Entry {
             Entry::HostEquipped { host, equipment } => hosts::equipment(host, equipment),
             Entry::HostProcessor { host, processor } => hosts::processor(host, processor),
             Entry::StoragesMissing { host, storages } => hosts::storages_missing(host, storages),
+            Entry::LoginsChanged { host, logged_in } => hosts::logins_changed(host, *logged_in),
             Entry::HealthSeen { host, health } => hosts::health(host, health),
             Entry::UpkeepTried { host, chore, .. } => hosts::upkeep_due(host, *chore),
             Entry::EnergyCounted { used, .. } => hosts::energy_used(used),

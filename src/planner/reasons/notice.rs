@@ -79,7 +79,7 @@ fn end_of_overrunning_task(
         .seen
         .tasks
         .iter()
-        .filter(|task| task.host == *host && is_manual_work(task))
+        .filter(|task| task.concerns(host, facts.seen) && is_manual_work(task))
         .filter_map(|task| Some((task.started, task.ended_at?)))
         .collect();
     tasks.sort();

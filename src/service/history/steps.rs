@@ -68,6 +68,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::HostEquipped { .. }
         | Entry::HostProcessor { .. }
         | Entry::InventorySeen { .. }
+        | Entry::LoginsChanged { .. }
         | Entry::MappingShared { .. }
         | Entry::StartupMeasured { .. }
         | Entry::StoragesMissing { .. }

@@ -251,7 +251,7 @@ fn is_mount_in_use(host: &HostView, block: &BlockView) -> bool {
         && host.holds.iter().any(|other| other.code == BlockCode::ServesGuests)
 }
 
-/// Unlike other tasks, a console does not end by itself, and may have been forgotten.
+/// Unlike other tasks, a console or a login does not end by itself, and may have been forgotten.
 fn is_console(block: &BlockView) -> bool {
     block.code == BlockCode::TaskRunning && block.part.as_deref() == Some(Blocked::CONSOLE)
 }

@@ -25,6 +25,10 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     command(&mut out, "cat /etc/hosts", &format!("{} {}", host.address, host.node));
 
     let _ = writeln!(out, "==== overall system load info ====\n");
+    let users = u8::from(host.has_login);
+    let summary =
+        format!("top - 12:00:00 up 1 min,  {users} user,  load average: 0.00, 0.00, 0.00");
+    command(&mut out, "top -b -c -w512 -n 1 -o TIME | head -n 30", &summary);
     command(&mut out, "head /proc/pressure/*", "");
 
     let _ = writeln!(out, "==== info about storage ====\n");

@@ -86,3 +86,11 @@ pub(super) fn energy_used(used: &BTreeMap<HostName, EnergyUse>) -> String {
         .collect();
     format!("energy used: {}", per_host.join(", "))
 }
+
+pub(super) fn logins_changed(host: &HostName, logged_in: bool) -> String {
+    if logged_in {
+        format!("somebody is logged in to {host}")
+    } else {
+        format!("spot no longer sees a login on {host}")
+    }
+}

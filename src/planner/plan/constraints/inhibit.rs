@@ -31,8 +31,9 @@ use self::served::served_verdicts;
 use self::tasks::{no_foreign_task, no_machine_task};
 use super::affinity::is_following_partner;
 use super::rules::locked;
+use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
 use crate::facts::priority::outage;
-use crate::facts::{Blocker, PlanResult, blocked};
+use crate::facts::{Blocked, Blocker, PlanResult, blocked};
 use crate::plan::context::PlanContext;
 
 /// A host stays on for a scrub at most this long in one boot.
@@ -109,6 +110,9 @@ fn inhibitors_of(
         if !may_interrupt_scan {
             check(Inhibitor::Zfs, &|| no_zfs_scan(ctx, host));
         }
+        if is_sleep && !must_go_off(ctx, host) {
+            check(Inhibitor::Logins, &|| no_login(ctx, host));
+        }
         check(Inhibitor::Ha, &|| ha_allows_power_off(ctx, host, phase));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
     }
@@ -176,6 +180,18 @@ fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         }
     }
     Ok(())
+}
+
+/// Blocks while somebody is logged in to `host`, for a day at most.
+fn no_login(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    let Some(since) = logins::since(ctx, host) else { return Ok(()) };
+    let until = since + LOGIN_COUNTS_FOR;
+    if !ctx.set_timer(until).is_running() {
+        return Ok(());
+    }
+
+    let block = blocked!("task_running/login", host, until = format!("{until:.0}"));
+    block.part(&Blocked::CONSOLE).lasting()
 }
 
 fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {

@@ -11,6 +11,7 @@ use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness, reboots};
 use crate::facts::doors::knock;
 use crate::facts::guests::{pci_mappings, state_storage};
+use crate::facts::hosts::logins;
 use crate::facts::hosts::{readiness, wake_card};
 use crate::facts::windows::cheapest;
 use crate::facts::{Blocked, blocked};
@@ -71,6 +72,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_reports_before_drains(ctx);
     read_pools_before_sleeps(ctx);
     read_unreliable_cards(ctx);
+    read_logins(ctx);
     machines::ask(ctx);
 
     for guest in pci_mappings::unread(ctx) {
@@ -223,6 +225,18 @@ fn read_unreliable_cards(ctx: &PlanContext<'_>) {
     for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
         if !ctx.is_always_on(host) && wake_card::setback(ctx, host).is_some() {
             ctx.ask_every(ctx.seen.report_question(host), UNRELIABLE_CARD_READ_EVERY);
+        }
+    }
+}
+
+/// Only a new report shows that a login has ended. That is also looked for while the host is needed,
+/// so that the next login gets a day of its own.
+fn read_logins(ctx: &PlanContext<'_>) {
+    const READ_EVERY: Duration = Duration::from_mins(10);
+
+    for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
+        if logins::since(ctx, host).is_some() {
+            ctx.ask_every(ctx.seen.report_question(host), READ_EVERY);
         }
     }
 }

@@ -34,9 +34,13 @@ pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanRes
     {
         None => Ok(()),
         Some(task) if task.kind == TaskKind::Console => {
-            blocked!("task_running/console", host, task = task.label)
-                .part(&Blocked::CONSOLE)
-                .lasting()
+            let block = match task.guest {
+                Some(number) => {
+                    blocked!("task_running/guest_console", host, number, task = task.label)
+                }
+                None => blocked!("task_running/console", host, task = task.label),
+            };
+            block.part(&Blocked::CONSOLE).lasting()
         }
         Some(task) => blocked!("task_running", host, task = task.label).lasting(),
     }
@@ -58,7 +62,7 @@ fn foreign_tasks<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a Observed
     running_tasks(ctx)
         .filter(|task| {
             task.forgotten_at().is_none_or(|at| ctx.now < at)
-                && task.host == *host
+                && task.concerns(host, ctx.seen)
                 && task.kind != TaskKind::Backup
                 && !is_for_our_request(ctx, task)
                 && !moves_partner_along(ctx, task)

@@ -1,0 +1,23 @@
+# A login ends in the next window, and another one begins. The sleep waits for that one too.
+home: stock
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }, { name: host3, state: off }]
+guests: [{ vmid: 201, kind: ct, name: jellyfin, host: host2, onboot: true, disks: [{ storage: local-lvm }] }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+  guests: [{ match: { any: true }, otherwise: shutdown }]
+  policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
+begins: Mon 16:00
+events:
+  - { at: "Mon 22:00", login: host2 }
+  - { at: "Tue 18:00", logout: host2 }
+  - { at: "Tue 22:00", login: host2 }
+  - { at: "Wed 00:30", logout: host2 }
+ends: Wed 02:00
+expect:
+  - { from: "Mon 17:10", until: "Wed 00:30", running: [201] }
+  - { warned: [stays_on], of: [host2] }
+  - { from: "Wed 00:50", off: [host2] }
