@@ -111,11 +111,6 @@ impl FromStr for ChoiceKind {
     type Err = String;
 
     fn from_str(text: &str) -> Result<ChoiceKind, String> {
-        // The word of earlier versions, which the JSON still has.
-        if text.eq_ignore_ascii_case("stop") {
-            return Ok(ChoiceKind::Stop);
-        }
-
         let known = ChoiceKind::WORDS.map(|(word, _)| word).join(", ");
         ChoiceKind::WORDS
             .iter()

@@ -97,7 +97,6 @@ pub enum CliCommand {
     /// Watch spot manage a simulated cluster for a day
     Demo(DemoArgs),
     /// Serve a simulated cluster with the same API as PVE
-    #[command(alias = "pretend")]
     Simulate(SimulateArgs),
     /// Print the completions for a shell
     Completions {
@@ -147,17 +146,14 @@ pub enum ClusterCommand {
     /// Return a host to its schedule: end its drain, or else your `up` and anyone's `down`
     Release(UndoArgs),
     /// Move all guests off a host, and keep it on and empty
-    #[command(alias = "empty")]
     Drain(DrainArgs),
     /// End the drain of a host; its guests may return
     Undrain(HostArgs),
     /// Leave a host and its guests exactly as they are
     Freeze(HostArgs),
     /// End the freeze of a host
-    #[command(alias = "thaw")]
     Unfreeze(HostArgs),
     /// Power a host off and on once, to test that it wakes
-    #[command(alias = "prove")]
     TestWake(HostWaitArgs),
     /// Show what spot does next, and what is blocked
     Plan(OutputArgs),

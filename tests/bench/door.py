@@ -100,7 +100,7 @@ def standing_in(spot):
         (folder / "policies").mkdir()
         (folder / "policies/home.yaml").write_text(POLICY)
         (folder / "world.yaml").write_text(WORLD)
-        serve = "pretend --world world.yaml --listen 127.0.0.1:0 --magic 127.0.0.1:0".split()
+        serve = "simulate --world world.yaml --listen 127.0.0.1:0 --magic 127.0.0.1:0".split()
         with running("home", spot, *serve, cwd=folder) as cluster:
             lines = lines_until(cluster, "serving until")
             lines = lines[lines.index("hosts:\n") :]

@@ -452,12 +452,12 @@ fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
 tokens:";
     let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
 
-    let options = ["--yes", "--choose", "truenas=stop", "--needed-by", "truenas=film"];
+    let options = ["--yes", "--choose", "truenas=shutdown", "--needed-by", "truenas=film"];
     let summary = advise(&home, &options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
     assert!(summary.contains("It could sleep with `--choose 112=shutdown`."), "{summary}");
 
-    let followed = advise(&home, &[&options[..], &["--choose", "112=stop"]].concat());
+    let followed = advise(&home, &[&options[..], &["--choose", "112=shutdown"]].concat());
     assert!(hours_off(&followed) > 100.0, "{followed:#}");
 }
 
@@ -484,7 +484,7 @@ tokens:";
 
     let advice = advise(
         &home,
-        &["--yes", "--choose", "truenas,frigate=stop", "--needed-by", "truenas=112", "--write"],
+        &["--yes", "--choose", "truenas,frigate=shutdown", "--needed-by", "truenas=112", "--write"],
     );
 
     let policy = home.read("policies/home.yaml").split_whitespace().collect::<Vec<_>>().join(" ");
@@ -520,7 +520,7 @@ tokens:";
         SPEED,
     );
 
-    let advice = advise(&home, &["--yes", "--choose", "truenas=stop"]).to_string();
+    let advice = advise(&home, &["--yes", "--choose", "truenas=shutdown"]).to_string();
 
     assert!(!advice.contains("pvesm set"), "{advice}");
     assert!(advice.contains("Guest 111 needs tank on host1"), "{advice}");
@@ -545,7 +545,7 @@ tokens:";
             &without_gpu().replace("\ntokens:", player).replace("9.2.11", version),
             SPEED,
         );
-        let advice = advise(&home, &["--yes", "--choose", "jellyfin=stop"]);
+        let advice = advise(&home, &["--yes", "--choose", "jellyfin=shutdown"]);
         let doors = advice["summary"]["doors"].to_string();
         assert_eq!(doors.contains("192.168.1.60"), has_door, "{advice:#}");
     }
@@ -684,8 +684,8 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
     let world = without_gpu().replace("votes: 2, ", "").replace("storages:", third);
     let home = Home::without_policy(&world.replace("tokens:", games), SPEED);
 
-    for (choice, voters) in [("games=stop", 2), ("games=keep", 0)] {
-        let advice = advise(&home, &["--choose", "dns,desktop=stop", "--choose", choice]);
+    for (choice, voters) in [("games=shutdown", 2), ("games=keep", 0)] {
+        let advice = advise(&home, &["--choose", "dns,desktop=shutdown", "--choose", choice]);
         let hours = advice["summary"]["hosts"].to_string();
         assert_eq!(hours.matches("the quorum needs its vote").count(), voters, "{hours}");
         let is_cheap = advice["guests"].to_string().contains("host2 is often on anyway");
@@ -698,7 +698,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
 fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
     let wiki = "  - { vmid: 104, kind: ct, name: wiki, host: host2, state: stopped, onboot: true, disks: [{ storage: local-zfs }] }\ntokens:";
     let home = Home::without_policy(&without_gpu().replace("tokens:", wiki), SPEED);
-    let advice = advise(&home, &["--yes", "--choose", "wiki=stop"]);
+    let advice = advise(&home, &["--yes", "--choose", "wiki=shutdown"]);
     assert!(fate(&advice, 104).0 == "off" && hours_off(&advice) > 100.0, "{advice:#}");
 }
 

@@ -285,8 +285,8 @@ fn no_output_of_the_program_contains_a_secret() {
         &["up", "host1"][..],
         &["freeze", "host2"],
         &["up", "host2"],
-        &["thaw", "host2"],
-        &["empty", "host3"],
+        &["unfreeze", "host2"],
+        &["drain", "host3"],
         &["release", "host3"],
     ] {
         transcript.spot(args);

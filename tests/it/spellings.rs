@@ -361,7 +361,7 @@ fn a_corosync_conf_is_read_unchanged() {
 #[test]
 fn a_world_file_may_begin_with_a_byte_order_mark() {
     let mut served = Command::new(env!("CARGO_BIN_EXE_spot"))
-        .args(["pretend", "--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0", "--world"])
+        .args(["simulate", "--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0", "--world"])
         .arg(here("world-with-mark.yaml"))
         .stdout(Stdio::piped())
         .spawn()

@@ -6,7 +6,6 @@ use crate::terminal::{Exit, output};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum FileKind {
     Policy,
-    #[value(alias = "spot.yaml")]
     Config,
 }
 

@@ -132,7 +132,7 @@ guests:
     );
     let home = Home::at_speed(&WORLD.replace("guests:", dns), &policy, SPEED);
 
-    let advice = advise(&home, &["--choose=desktop=stop", "--choose=games=stop"]);
+    let advice = advise(&home, &["--choose=desktop=shutdown", "--choose=games=shutdown"]);
 
     let policy = advice["policy"]["text"].as_str().expect("text");
     assert!(policy.contains(&format!("{for_vote}: dns (202).")), "{policy}");
