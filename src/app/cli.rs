@@ -180,7 +180,7 @@ pub enum ClusterCommand {
 pub struct UpArgs {
     /// Hosts, as named in the policy
     #[arg(value_name = "HOST", value_parser = parse::host)]
-    #[arg(required_unless_present_any = ["guest", "all", "program"])]
+    #[arg(required_unless_present_any = ["guest", "all"])]
     pub hosts: Vec<HostName>,
     /// All hosts of the cluster
     #[arg(long)]
@@ -212,7 +212,7 @@ pub struct UpArgs {
 #[derive(Debug, Args)]
 pub struct DrainArgs {
     /// A host, as named in the policy; with a program, several hosts, drained one after the other
-    #[arg(value_name = "HOST", value_parser = parse::host, required_unless_present = "program")]
+    #[arg(value_name = "HOST", value_parser = parse::host, required = true)]
     pub hosts: Vec<HostName>,
     /// Do not wait for the result; the service continues in the background
     #[arg(long)]

@@ -1,7 +1,5 @@
 //! `spot up` and `spot drain`: which hosts they mean, and whether a program follows.
 
-use std::ffi::OsString;
-
 use anyhow::Context;
 use spot_messages::phrase;
 use spot_model::{HostName, Tier};
@@ -12,21 +10,13 @@ use spot_service::Command;
 use super::change::{self, execute};
 use super::{Cli, DrainArgs, UpArgs, Wait, job};
 use crate::client::target::Target;
-use crate::terminal::{Exit, output, parse};
+use crate::terminal::{Exit, output};
 use crate::{check, client};
 
 pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result<Exit> {
-    let (hosts, program) = if args.all {
-        (switchable_hosts(service).await?, &args.program[..])
-    } else if args.guest.is_some() {
-        (Vec::new(), &args.program[..])
-    } else if let Some(more) = hosts_instead_of_program(service, &args.program).await {
-        ([&args.hosts[..], &more].concat(), &[][..])
-    } else {
-        hosts_and_program(&args.hosts, &args.program)?
-    };
+    let hosts = if args.all { switchable_hosts(service).await? } else { args.hosts.clone() };
 
-    if !program.is_empty() {
+    if !args.program.is_empty() {
         return job::up(cli, service, args, hosts).await.or_else(fail_on_closed_output);
     }
     if args.all && hosts.is_empty() {
@@ -39,12 +29,11 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
 }
 
 pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
-    let (hosts, program) = hosts_and_program(&args.hosts, &args.program)?;
-    if !program.is_empty() {
+    if !args.program.is_empty() {
         return job::drain(cli, service, args).await.or_else(fail_on_closed_output);
     }
 
-    let [host] = &hosts[..] else {
+    let [host] = &args.hosts[..] else {
         anyhow::bail!(
             "to drain several hosts, name a program to run for each, as in `spot drain host2 \
              host3 -- ./update`"
@@ -60,55 +49,6 @@ fn fail_on_closed_output(error: anyhow::Error) -> anyhow::Result<Exit> {
         Some(output::OutputError::Closed) => Ok(Exit::Failure),
         _ => Err(error),
     }
-}
-
-/// Returns the hosts and the program. The words after `--` are the program if a host stands before
-/// the dashes; otherwise those words are the hosts, and there is no program.
-fn hosts_and_program<'a>(
-    hosts: &[HostName],
-    after_dashes: &'a [OsString],
-) -> anyhow::Result<(Vec<HostName>, &'a [OsString])> {
-    if !hosts.is_empty() {
-        return Ok((hosts.to_vec(), after_dashes));
-    }
-
-    let hosts = after_dashes
-        .iter()
-        .map(|word| {
-            let word = word.to_string_lossy();
-            parse::host(&word).ok().with_context(|| {
-                format!(
-                    "`{word}` is not the name of a host; to run a program, name a host before \
-                     `--`"
-                )
-            })
-        })
-        .collect::<anyhow::Result<_>>()?;
-    Ok((hosts, &[]))
-}
-
-/// The words after `--` as hosts, if the policy has all of them and the first one is no program.
-async fn hosts_instead_of_program(
-    service: Target<'_>,
-    after_dashes: &[OsString],
-) -> Option<Vec<HostName>> {
-    if job::is_program(after_dashes.first()?) {
-        return None;
-    }
-
-    let named: Vec<HostName> =
-        after_dashes.iter().map(|word| parse::host(word.to_str()?).ok()).collect::<Option<_>>()?;
-    let status = client::query_service::<Status>(service, Query::Status).await.ok()?;
-    let known: Vec<HostName> = match status {
-        Some(status) => status
-            .hosts
-            .into_iter()
-            .filter(|host| host.tier.is_some())
-            .map(|host| host.name)
-            .collect(),
-        None => check::current_policy(service.config()?).ok()?.hosts().keys().cloned().collect(),
-    };
-    named.iter().all(|host| known.contains(host)).then_some(named)
 }
 
 /// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.

@@ -60,7 +60,7 @@ fn a_program_has_a_lease_of_its_own_and_gets_its_output_signals_and_exit_code() 
 
     assert_eq!(home.spot(&["up", "--guest", "router", "--", "./missing"]).0, 127);
     assert_eq!(home.spot(&["up", "host3", "--for", "1h", "--", "true"]).0, 2);
-    assert_eq!((home.spot(&["up", "--", "host3"]).0, leases("host3")), (0, 1));
+    assert_eq!((home.spot(&["up", "--", "host3"]).0, leases("host3")), (2, 0));
     assert_eq!((home.spot(&["up", "--all"]).0, leases("host2")), (0, 1));
 }
 
@@ -161,7 +161,7 @@ guests:
     let home = Home::of(&WORLD.replace("kind: nfs }]\nguests:", more), POLICY);
     let _service = home.service();
 
-    let (code, out, err) = home.spot(&["drain", "--", "host2"]);
+    let (code, out, err) = home.spot(&["drain", "host2"]);
     for part in ["stopped guest 202", "template 900", "a replication job of", "storage films"] {
         assert!(code == 0 && out.contains(part), "{part}: {out}{err}");
     }
@@ -247,7 +247,7 @@ fn up_fails_for_a_host_whose_api_is_dead() {
 }
 
 #[test]
-fn words_that_are_no_program_drain_nothing_and_may_be_hosts_to_wake() {
+fn words_that_are_no_program_drain_nothing() {
     let home = Home::of(WORLD, POLICY);
     let _service = home.service();
 
@@ -257,9 +257,7 @@ fn words_that_are_no_program_drain_nothing_and_may_be_hosts_to_wake() {
         assert_eq!(host(&home, "host2")["emptying"], false);
     }
 
-    assert_eq!(home.spot(&["up", "host2", "--", "host3", "host9"]).0, 127);
-    let (code, out, err) = home.spot(&["up", "host2", "--", "host3"]);
-    assert!(code == 0 && out.contains("host3 is on and ready"), "{code}: {out}{err}");
+    assert_eq!(home.spot(&["up", "host2", "--", "host3"]).0, 127);
 }
 
 #[test]
