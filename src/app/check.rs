@@ -158,15 +158,11 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
 pub fn examine(config: &ConfigPath, files: &PolicyRevision) -> ParsedPolicy {
     let live = false;
     let mut reading = read_with_warnings(config, files, live);
-    if is_wholly_valid(&reading) {
+    if !reading.refused() {
         reading.faults.clear();
     }
     sort_by_position(&mut reading.faults);
     reading
-}
-
-fn is_wholly_valid(reading: &ParsedPolicy) -> bool {
-    !reading.refused() && reading.left_out.is_empty()
 }
 
 /// A policy after an edit, with the warnings of its text that [`examine`] leaves out.
@@ -186,7 +182,7 @@ impl DraftWarnings {
         let live = false;
         let before = read_with_warnings(config, saved, live);
         let mut after = read_with_warnings(config, edited, live);
-        if !is_wholly_valid(&after) {
+        if after.refused() {
             after.faults.clear();
         }
 

@@ -103,61 +103,12 @@ pub struct PolicyRevision {
 impl PolicyRevision {
     /// The policy that the files form together, or all faults.
     pub fn read(&self) -> ParsedPolicy {
-        self.read_at(None)
+        text::read_despite(&self.files, &self.faults, None)
     }
 
     /// The same, with warnings about problems that will occur after `now`.
     pub fn read_from(&self, now: Timestamp) -> ParsedPolicy {
-        self.read_at(Some(now))
-    }
-
-    /// Earlier versions ignored files with an extension in capitals. Such a file is still ignored,
-    /// with a warning, if it does not fit the others: an update must not invalidate a working
-    /// policy.
-    fn read_at(&self, from: Option<Timestamp>) -> ParsedPolicy {
-        let whole = text::read_despite(&self.files, &self.faults, from);
-        if !whole.refused() {
-            return whole;
-        }
-
-        let lowercase_files: Vec<PolicyFile> =
-            self.files.iter().filter(|file| !has_capital_extension(&file.name)).cloned().collect();
-        let (capital_faults, faults): (Vec<Diagnostic>, Vec<Diagnostic>) =
-            self.faults.iter().cloned().partition(|fault| has_capital_extension(&fault.file));
-        let has_nothing_to_leave_out =
-            lowercase_files.len() == self.files.len() && capital_faults.is_empty();
-        if lowercase_files.is_empty() || has_nothing_to_leave_out {
-            return whole;
-        }
-
-        let mut without_capitals = text::read_despite(&lowercase_files, &faults, from);
-        if without_capitals.refused() {
-            return whole;
-        }
-
-        let names = self
-            .files
-            .iter()
-            .map(|file| &file.name)
-            .chain(capital_faults.iter().map(|fault| &fault.file))
-            .filter(|name| has_capital_extension(name));
-        for name in names {
-            // The others are valid without this file, so it also causes the faults reported in
-            // them.
-            let mut errors: Vec<&Diagnostic> =
-                whole.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
-            errors.sort_by_key(|fault| fault.file != *name);
-            let why = errors.first().map_or("it cannot be read", |fault| &fault.message);
-
-            let message =
-                format!("this file is left out, because it does not fit the others: {why}");
-            let help = "fix it, or remove it if it is not a policy";
-            let fault = Diagnostic::of_file(name, message, help);
-            without_capitals.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
-            without_capitals.left_out.push(name.clone());
-        }
-
-        without_capitals
+        text::read_despite(&self.files, &self.faults, Some(now))
     }
 
     /// Every policy file found, including unreadable ones.
@@ -280,33 +231,8 @@ impl PolicySource {
         }
     }
 
-    /// The warning about a file with an extension in capitals that is part of the policy in force,
-    /// and would now be left out. Dropping its rules silently is not allowed, so such a policy is
-    /// refused.
-    fn dropped_file_warning<'w>(
-        &self,
-        warnings: &'w [Diagnostic],
-        files: &[PolicyFile],
-    ) -> Option<&'w Diagnostic> {
-        let is_read = |name: &str| files.iter().any(|file| file.name == name);
-        self.cached
-            .iter()
-            .flat_map(|cached| &cached.files)
-            .filter(|file| has_capital_extension(&file.name) && !is_read(&file.name))
-            .find_map(|file| warnings.iter().find(|fault| fault.file == file.name))
-    }
-
-    /// Stores a valid policy for a restart and passes the update on, or refuses the policy if it
-    /// would drop a file that is in use.
+    /// Stores a valid policy for a restart, and passes the update on.
     fn keep_valid(&mut self, (update, files): (SourceUpdate, Vec<PolicyFile>)) -> SourceUpdate {
-        if let SourceUpdate::Valid { warnings, .. } = &update
-            && let Some(fault) = self.dropped_file_warning(warnings, &files)
-        {
-            let sentence = format!("{}: {}; {}", fault.file, fault.message, fault.help);
-            let faults = vec![Diagnostic { severity: Severity::Error, ..fault.clone() }];
-            return SourceUpdate::Refused { sentence, faults, files };
-        }
-
         if let SourceUpdate::Valid { commit, .. } = &update {
             let cached = CachedPolicy::new(&self.origin, commit.clone(), files);
             if let Err(why) = cached.write(&self.state) {
@@ -321,9 +247,8 @@ impl PolicySource {
 
 /// The result of reading a state of the policies, with the files used.
 fn evaluate(found: PolicyRevision) -> (SourceUpdate, Vec<PolicyFile>) {
-    let ParsedPolicy { policy, faults, left_out, .. } = found.read();
-    let PolicyRevision { mut files, commit, .. } = found;
-    files.retain(|file| !left_out.contains(&file.name));
+    let ParsedPolicy { policy, faults, .. } = found.read();
+    let PolicyRevision { files, commit, .. } = found;
 
     let update = match policy {
         Some(policy) => SourceUpdate::Valid { policy: Box::new(policy), commit, warnings: faults },
@@ -366,11 +291,6 @@ fn is_policy(path: &Path) -> bool {
 fn has_yaml_ending(path: &Path) -> bool {
     path.extension()
         .is_some_and(|end| ["yaml", "yml"].iter().any(|known| end.eq_ignore_ascii_case(known)))
-}
-
-/// Whether the extension is `yaml` or `yml` with capital letters, as in `WINDOWS.YAML`.
-fn has_capital_extension(name: &str) -> bool {
-    has_yaml_ending(Path::new(name)) && !name.ends_with(".yaml") && !name.ends_with(".yml")
 }
 
 fn too_many(folder: &str) -> Diagnostic {

@@ -60,8 +60,6 @@ pub struct ParsedPolicy {
     pub policy: Option<Policy>,
     pub faults: Vec<Diagnostic>,
     pub marks: SourceMarks,
-    /// Files that were ignored so that the others could be used.
-    pub left_out: Vec<String>,
 }
 
 impl ParsedPolicy {
@@ -122,7 +120,7 @@ pub fn read_despite(
     }
 
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);
-    ParsedPolicy { policy: (!refused).then_some(policy), faults, marks, left_out: Vec::new() }
+    ParsedPolicy { policy: (!refused).then_some(policy), faults, marks }
 }
 
 fn marks(parsed_files: &[ParsedFile<'_>]) -> SourceMarks {

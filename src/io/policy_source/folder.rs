@@ -329,19 +329,6 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_is_unreadable_once_removes_no_policy() {
-        let folder = tempfile::tempdir().unwrap();
-        write(folder.path(), "a.yaml", GOOD.as_bytes());
-        write(folder.path(), "OLD.YAML", GOOD.as_bytes());
-        let read = read_folder(folder.path()).read();
-        assert!(read.policy.is_some() && read.left_out.len() == 1, "{read:?}");
-        assert!(read.faults[0].message.contains("host1 is described twice"), "{read:?}");
-
-        write(folder.path(), "a.yaml", b"hosts: [");
-        assert!(read_folder(folder.path()).read().refused());
-    }
-
-    #[test]
     fn an_unreadable_file_is_an_error_and_not_an_empty_policy() {
         let folder = tempfile::tempdir().unwrap();
         let says = |expected: &str| {

@@ -45,9 +45,7 @@ pub fn check(config: &ConfigPath, file: &EditedFile, draft: &Draft) -> anyhow::R
 
     let saved = read_folder(&whole.source);
     let before = saved.read().policy.map(Box::new);
-    // A file whose name ends in capitals is left out if it has errors, and the rest stays valid.
-    let is_at_fault = reading.left_out.contains(&whole.name)
-        || errors(&reading).any(|error| error.file == whole.name);
+    let is_at_fault = errors(&reading).any(|error| error.file == whole.name);
     Ok(match reading.policy {
         _ if is_at_fault => Verdict::Invalid,
         Some(after) => {
