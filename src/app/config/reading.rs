@@ -163,29 +163,14 @@ impl<'f> ConfigReader<'f> {
         }
     }
 
-    /// Resolves a path. A leading `~` or `$HOME` means the home folder, as in a shell. If an
-    /// earlier version has created a folder of that literal name, it stays in use.
-    fn resolve_path(&mut self, text: &str) -> PathBuf {
-        let literal = self.folder.join(text);
-        let in_home = ["~/", "$HOME/", "${HOME}/"].iter().find_map(|home| text.strip_prefix(home));
+    /// Resolves a path. A leading `~` or `$HOME` means the home directory, as in a shell.
+    fn resolve_path(&self, text: &str) -> PathBuf {
         let user = || User::from_uid(Uid::effective()).ok().flatten();
-        let Some(home) = in_home.and_then(|in_home| Some(user()?.dir.join(in_home))) else {
-            return literal;
-        };
-        if !literal.exists() {
-            return home;
-        }
-
-        let shown = literal.display();
-        let home = home.display();
-        let warning = (
-            format!("`{text}` is read as {shown}, where earlier versions put it"),
-            format!("stop spot, and mv {shown} {home}"),
-        );
-        if !self.warnings.contains(&warning) {
-            self.warnings.push(warning);
-        }
-        literal
+        ["~/", "$HOME/", "${HOME}/"]
+            .iter()
+            .find_map(|home| text.strip_prefix(home))
+            .and_then(|in_home| Some(user()?.dir.join(in_home)))
+            .unwrap_or_else(|| self.folder.join(text))
     }
 
     fn socket_address(&mut self, at: &Located<'_>) -> Option<SocketAddr> {

@@ -530,20 +530,13 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
 }
 
 #[test]
-fn a_tilde_means_the_home_folder_unless_a_folder_has_that_name() {
+fn a_tilde_means_the_home_directory() {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), "token", "abc-def\n", 0o600);
     write(folder.path(), "spot.yaml", &smallest("state: ~/no-such-journal\n"), 0o644);
-    let read = || Config::read(folder.path().join("spot.yaml")).unwrap();
 
-    let config = read();
+    let config = Config::read(folder.path().join("spot.yaml")).unwrap();
     assert!(config.state.is_absolute() && !config.state.starts_with(folder.path()));
-    assert_eq!(config.warnings, []);
-
-    fs::create_dir_all(folder.path().join("~/no-such-journal")).unwrap();
-    let config = read();
-    assert_eq!(config.state, folder.path().join("~/no-such-journal"));
-    assert!(config.warnings[0].1.contains("mv "), "{:?}", config.warnings);
 }
 
 #[test]
