@@ -285,7 +285,14 @@ fn every_fault_has_its_line_and_its_remedy() {
         (smallest("notices: [{ gotify: \"https://g\" }]\n"), "`gotify` needs the `token`"),
         (smallest("notices: [{ webhook: x }]\n"), "`webhook` must be a URL"),
         (smallest("notices: [{ webhook: \"https://x\", template: \"{title}\" }]\n"), "JSON"),
-        (smallest("notices: [{ ntfy: \"https://x/y\", template: x }]\n"), "only a webhook"),
+        (
+            smallest("notices: [{ ntfy: \"https://x/y\", template: x }]\n"),
+            "`template` of a channel cannot be used with `ntfy`",
+        ),
+        (
+            smallest("notices: [{ ntfy: \"https://x/y\", user: me }]\n"),
+            "`user` of a channel cannot be used with `ntfy`",
+        ),
         (smallest("notices: [{ ntfy: \"https://x/y\", only: [host] }]\n"), "`hosts`"),
         (smallest("notices: [{ ntfy: \"https://x/y\", severity: loud }]\n"), "`warning`"),
         (smallest("notices: [{ ntfy: \"https://x/y\", quiet: { from: \"22:00\" } }]\n"), "both"),

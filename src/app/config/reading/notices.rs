@@ -45,14 +45,10 @@ impl ConfigReader<'_> {
         };
         let name = kind.name();
 
-        if kind != ProviderKind::Webhook
-            && let Some(template) = entries.get("template")
-        {
-            return self.fault(template, "only a webhook has a `template`");
-        }
-        for unused in keys::NOTICE.excluded_by(name).iter().filter_map(|key| entries.get(key)) {
-            let why = format!("`{}` has no effect on a channel with `{name}`", unused.path);
-            self.warnings.push((why, "remove it".to_owned()));
+        for key in keys::NOTICE.excluded_by(name) {
+            if let Some(at) = entries.get(key) {
+                self.report(at, format!("`{key}` of a channel cannot be used with `{name}`"));
+            }
         }
 
         let place = &entries[name];
