@@ -14,8 +14,6 @@ const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
 /// What an idle host is assumed to draw: a small PC, and a workstation or server.
 pub(super) const MEDIUM_WATTS: f64 = 40.0;
 const HIGH_WATTS: f64 = 80.0;
-/// What earlier versions assumed for a host on demand, and wrote into policies.
-const FORMER_ON_DEMAND_WATTS: f64 = 45.0;
 const ASSUMED_MILLIONTHS: u64 = 300_000;
 
 /// What the owner has said beyond the policy.
@@ -61,7 +59,7 @@ impl Tariff {
             .iter()
             .find(|(name, _)| name == host.as_str())
             .is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
-        let guesses = [MEDIUM_WATTS, FORMER_ON_DEMAND_WATTS, HIGH_WATTS];
+        let guesses = [MEDIUM_WATTS, HIGH_WATTS];
         let is_guess = |watts| is_marked && guesses.contains(&watts);
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
     }
