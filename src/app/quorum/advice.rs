@@ -11,15 +11,13 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
 use spot_model::HostName;
-use spot_model::quorum::advise::{
-    Advice, AdviceInput, Change, ConfEdit, Remedy, Warning, advise, change_steps,
-};
+use spot_model::quorum::advise::{Advice, AdviceInput, Change, Remedy, Warning, advise};
 use spot_model::quorum::conf::Conf;
 use spot_model::quorum::{diff, foresight};
 use spot_policy::Policy;
 use spot_policy::votes::off_together;
 
-use super::procedure::{self, Procedure, ProcedureStep, algorithm_name, changes_algorithm};
+use super::procedure::{self, Procedure, ProcedureStep, algorithm_name};
 use super::{QuorumArgs, whatif};
 use crate::check;
 use crate::config::Config;
@@ -44,9 +42,6 @@ pub(crate) struct AdviceReport {
     other: Option<AdviceView>,
     /// The change that makes the present votes safe for shared storage or HA, if they are not.
     repair: Option<AdviceView>,
-    /// The `procedure` of the first of `with_reserve`, `without_reserve` and `other` that has one,
-    /// with one line for each step.
-    apply: Vec<String>,
     /// With `ha-watchdog` among them, no change but `repair` is recommended.
     warnings: Vec<AdviceWarningView>,
 }
@@ -73,8 +68,6 @@ struct AdviceView {
     hosts: Vec<AdvisedVotes>,
     device: Option<QdeviceView>,
     cost: Option<String>,
-    /// In this order; empty if nothing changes.
-    steps: Vec<AdviceStepView>,
     /// All that the owner does, from turning the hosts on to reverting the change.
     procedure: Vec<ProcedureStep>,
 }
@@ -83,16 +76,6 @@ impl AdviceView {
     fn has_steps(&self) -> bool {
         !self.procedure.is_empty()
     }
-}
-
-/// One change of corosync.conf.
-#[derive(Serialize, JsonSchema)]
-struct AdviceStepView {
-    sentence: String,
-    /// PVE's command that changes the file; `null` if it must be edited.
-    command: Option<String>,
-    /// The resulting changes of the file.
-    diff: String,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -207,13 +190,6 @@ fn document(
     let with_reserve = describe(procedure, &advice.with_spare);
     let without_reserve = describe(procedure, &advice.without_spare);
     let other = advice.other.as_ref().map(|change| describe_change(procedure, change));
-    let apply = [&with_reserve, &without_reserve]
-        .into_iter()
-        .chain(&other)
-        .find(|view| view.has_steps())
-        .map(|view| view.procedure.iter().filter(|step| !step.reverts))
-        .map(|steps| steps.map(ProcedureStep::in_one_line).collect())
-        .unwrap_or_default();
 
     let warning_view = |warning: &Warning| AdviceWarningView {
         code: warning.code,
@@ -231,7 +207,6 @@ fn document(
         with_reserve,
         other,
         repair: advice.repair.as_ref().map(|change| describe_repair(procedure, change)),
-        apply,
         warnings: advice.warnings.iter().map(warning_view).collect(),
     }
 }
@@ -250,7 +225,6 @@ fn describe(procedure: &Procedure<'_>, remedy: &Remedy) -> AdviceView {
         hosts: hosts(procedure.conf),
         device: None,
         cost: None,
-        steps: Vec::new(),
         procedure: Vec::new(),
     };
     match remedy {
@@ -268,9 +242,9 @@ fn describe_repair(procedure: &Procedure<'_>, repair: &Change) -> AdviceView {
 }
 
 fn describe_change(procedure: &Procedure<'_>, change: &Change) -> AdviceView {
-    let (steps, sentence) = match steps(procedure.conf, change, procedure.text) {
-        Ok(steps) => (steps, change.sentence.clone()),
-        Err(why) => (Vec::new(), format!("{} (no diff can be shown: {why})", change.sentence)),
+    let sentence = match diff::change(procedure.text, procedure.conf, &change.conf) {
+        Ok(_) => change.sentence.clone(),
+        Err(why) => format!("{} (no diff can be shown: {why})", change.sentence),
     };
     AdviceView {
         kind: if change.device.is_some() { AdviceKind::Qdevice } else { AdviceKind::Votes },
@@ -281,51 +255,8 @@ fn describe_change(procedure: &Procedure<'_>, change: &Change) -> AdviceView {
             votes: device.votes,
         }),
         cost: procedure::risk(change),
-        steps,
         procedure: procedure.steps(change),
     }
-}
-
-fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
-    let mut now = from.clone();
-    let mut text = text.to_owned();
-    let mut steps = Vec::new();
-
-    for change_step in change_steps(from, &change.conf) {
-        let changed = diff::change(&text, &now, &change_step.conf)?;
-        let (sentence, command) = match change_step.how {
-            ConfEdit::ByHand if changes_algorithm(&now, &change_step.conf) => (
-                "Edit corosync.conf, stop corosync-qdevice on all hosts, and only then start it \
-                 again"
-                    .to_owned(),
-                None,
-            ),
-            ConfEdit::ByHand => ("Edit corosync.conf".to_owned(), None),
-            ConfEdit::Remove => (
-                "Let PVE remove the old QDevice".to_owned(),
-                Some("pvecm qdevice remove".to_owned()),
-            ),
-            ConfEdit::SetUp { forced } => (
-                "Let PVE set up the QDevice. It writes the device section itself, so do not add \
-                 it manually"
-                    .to_owned(),
-                Some(format!(
-                    "pvecm qdevice setup ADDRESS-OF-THE-QDEVICE{}",
-                    if forced { " --force" } else { "" }
-                )),
-            ),
-        };
-        let diff = match command {
-            None => changed.diff,
-            // PVE's command changes the file itself, not a copy.
-            Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
-        };
-        steps.push(AdviceStepView { sentence, command, diff });
-
-        now = change_step.conf;
-        text = changed.text;
-    }
-    Ok(steps)
 }
 
 fn list_sets(sets: &[Vec<HostName>]) -> String {

@@ -44,12 +44,6 @@ impl ProcedureStep {
         let commands = commands.map(str::to_owned).into();
         ProcedureStep { sentence: sentence.into(), commands, diff: None, reverts: false }
     }
-
-    /// The sentence and the commands on one line.
-    pub fn in_one_line(&self) -> String {
-        let commands: Vec<_> = self.commands.iter().map(|command| format!("`{command}`")).collect();
-        format!("{} {}", self.sentence, commands.join(", ")).trim_end().to_owned()
-    }
 }
 
 impl Procedure<'_> {
@@ -257,7 +251,7 @@ impl Procedure<'_> {
 }
 
 /// The QDevice's server does not allow different algorithms within one cluster.
-pub fn changes_algorithm(from: &Conf, to: &Conf) -> bool {
+fn changes_algorithm(from: &Conf, to: &Conf) -> bool {
     from.device.zip(to.device).is_some_and(|(from, to)| from.algorithm != to.algorithm)
 }
 

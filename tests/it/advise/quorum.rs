@@ -149,7 +149,9 @@ fn the_steps_that_revert_a_change_are_complete_and_apart_from_those_that_apply_i
     let home = Home::of(WORLD, THREE_TIERS);
     let (_, out, err) = home.spot(&["quorum", "--advise", "--json"]);
     let advice: serde_json::Value = serde_json::from_str(&out).expect(&err);
-    let apply = advice["apply"].to_string();
+    let steps = advice["with_reserve"]["procedure"].as_array().expect("a list of steps");
+    let apply: String =
+        steps.iter().filter(|step| step["reverts"] == false).map(|step| step.to_string()).collect();
     assert!(apply.contains("of host1 to 3") && !apply.contains("of host1 to 1"), "{apply}");
 
     let (_, said) = home.run(&["quorum", "--advise"]);
