@@ -129,7 +129,7 @@ claim "installing it again changes nothing" again
 # --- what an owner makes of it -------------------------------------------------------------------
 
 echo 'SPOT_OPTIONS="" # mine' >"$root/etc/default/spot"
-echo 'mode: rehearse' >"$root/etc/spot/spot.yaml"
+echo 'mode: dry-run' >"$root/etc/spot/spot.yaml"
 echo 'timezone: UTC' >"$root/etc/spot/policies/home.yaml"
 echo secret >"$root/etc/spot/credentials/pve-token"
 echo journal >"$root/var/lib/spot/journal.db"

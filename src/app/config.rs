@@ -236,7 +236,7 @@ pub fn bare_token<'t>(text: &'t str, id: &str) -> &'t str {
     bare(text.strip_prefix(&format!("{id}=")).unwrap_or(text))
 }
 
-/// `spot.yaml:4: mode: `on` is not known here; write `rehearse` or `act``
+/// `spot.yaml:4: mode: `on` is not known here; write `dry-run` or `act``
 fn describe(path: &Path, Diagnostic { line, path: key, message, help, .. }: &Diagnostic) -> String {
     let sentence = match (key.as_str(), help.as_str()) {
         (_, "") => message.clone(),

@@ -141,7 +141,7 @@ def result(before, after, passes):
 
 def spot(folder, served, hosts, requests, later):
     config = re.search(r"^hosts:.*?^$", served, re.M | re.S).group()
-    (folder / "spot.yaml").write_text(config.replace("mode: act", "mode: rehearse"))
+    (folder / "spot.yaml").write_text(config.replace("mode: act", "mode: dry-run"))
     with Program(folder, "spot", SPOT, "run", "--config", "spot.yaml") as program:
         program.says(" is ready", hosts)
         if not later:

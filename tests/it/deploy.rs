@@ -79,7 +79,7 @@ fn systemd_gets_ready_watchdog_and_stopping_notifications() {
     // SIGHUP reloads the policies, and spot.yaml.
     service.signal("HUP");
     service.says("the policies are read again");
-    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     service.signal("HUP");
     service.says("spot.yaml was reloaded; it changes: mode (now dry-run)");
     home.configure(|config| config.replace("mode: act", "mode: often"));

@@ -352,7 +352,7 @@ fn no_output_of_the_program_contains_a_secret() {
     home.write_with_mode("credentials/wol-host3", &format!("{SECURE_ON} {SECURE_ON}"), 0o600);
     transcript.spot(&["up", "host3", "--no-wait"]);
     service.says("is not a SecureOn password");
-    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     service.signal("HUP");
     service.says("spot.yaml was reloaded");
 

@@ -68,9 +68,7 @@ pub const LONGEST_CURRENCY: usize = 8;
 /// The maximum duration of a check; later answers would be too old for a power-off.
 const MAX_CHECK_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The values of `mode`; `rehearse` is a synonym of `dry-run`.
-const MODES: [(&str, Mode); 3] =
-    [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
+const MODES: [(&str, Mode); 2] = [("dry-run", Mode::DryRun), ("act", Mode::Act)];
 /// The values of `clock`, and whether each trusts the clock unchecked.
 const CLOCK_TRUST: [(&str, bool); 2] = [("check", false), ("trust", true)];
 
