@@ -45,6 +45,22 @@ fn in_real_time() -> Home {
     Home::at_speed(WORLD, POLICY, 1)
 }
 
+#[test]
+fn a_reload_fails_as_long_as_the_newest_policy_is_refused() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+
+    home.write("policies/home.yaml", &POLICY.replace("tier:", "teir:"));
+    for _ in 0..2 {
+        let (code, output) = home.run(&["reload"]);
+        assert!(code == 1 && output.contains("but not the policies"), "{code}: {output}");
+    }
+
+    home.write("policies/home.yaml", POLICY);
+    let (code, output) = home.run(&["reload"]);
+    assert!(code == 0 && output.contains("spot.yaml and the policies"), "{code}: {output}");
+}
+
 /// Reads `sd_notify` messages until one begins with `wanted`.
 fn notified(socket: &UnixDatagram, wanted: &str) -> String {
     let mut seen = Vec::new();

@@ -101,7 +101,14 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
     ("doctor", &["spot doctor", "spot doctor -v"], CLEAN),
     ("notify", &["spot notify"], &["0: all were sent", "1: at least one was not sent"]),
     ("run", &["spot --config spot.yaml run"], &["0: the service was stopped"]),
-    ("reload", &["spot reload"], &["0: the service loaded spot.yaml", "1: the service refused it"]),
+    (
+        "reload",
+        &["spot reload"],
+        &[
+            "0: the service loaded spot.yaml and the newest policies",
+            "1: it did not load one of them",
+        ],
+    ),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
     (
         "edit",

@@ -168,21 +168,15 @@ impl<C: Clock> Reloader<C> {
         let config = self.running.state().config.clone();
         match what {
             Admin::Reload => {
-                // `spot.yaml` comes first, because it may name another source of policies.
-                let mut outcome = self.reload().await;
-                let policy_trouble = self.read_policies();
-                tokio::task::spawn_local(async move {
-                    if let Ok(warnings) = &mut outcome {
-                        warnings.extend(policy_trouble.await);
-                    }
-                    let _ = reply_to.send(outcome.map(|warnings| json!(warnings)));
-                });
+                let outcome = self.reload().await;
+                let _ = reply_to.send(outcome.map(|warnings| json!(warnings)));
             }
             Admin::LocatePolicies => {
                 let _ = reply_to.send(Ok(json!(PolicyLocation::from(&config.policies))));
             }
             Admin::ReloadPolicies => {
-                let policy_trouble = self.read_policies();
+                let links = &self.parts.links;
+                let policy_trouble = links.policies.read_now(links.control.published.clone());
                 tokio::task::spawn_local(async move {
                     let _ = reply_to.send(Ok(json!(policy_trouble.await)));
                 });
@@ -199,11 +193,6 @@ impl<C: Clock> Reloader<C> {
                 let _ = reply_to.send(Ok(trials::check_senders(&config, &targets)));
             }
         }
-    }
-
-    fn read_policies(&self) -> impl Future<Output = Option<ServiceTrouble>> + use<C> {
-        let links = &self.parts.links;
-        links.policies.read_now(links.control.published.clone())
     }
 
     /// Returns the warnings and what still needs a restart, or why the file was not taken.
