@@ -6,7 +6,7 @@
 //!
 //! A command means yes by exit code 0 and no by 1; a URL means yes by status 200 and no by 204. A
 //! 404 is no answer, because a mistyped URL returns it too, and the host would be powered off while
-//! in use.
+//! in use. Neither is exit code 1 with output on standard error, which is how most programs crash.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,6 +21,7 @@ use spot_model::{
 };
 use tokio::task::JoinSet;
 
+use crate::explanation::without_secrets;
 use crate::http::{self, Proxy};
 use crate::process;
 use crate::request_log::logged;
@@ -187,6 +188,7 @@ async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
 }
 
 async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool, String> {
+    let arguments: Vec<&str> = words.iter().skip(1).map(String::as_str).collect();
     let words: Vec<String> = words.iter().map(|word| word.replace(HOST, host.as_str())).collect();
     let program = words.first().cloned().unwrap_or_default();
     let environment = vec![("SPOT_HOST", host.to_string())];
@@ -196,7 +198,12 @@ async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool,
         .map_err(|fault| fault.to_string())?;
     match ran.code {
         Some(0) => Ok(true),
-        Some(1) => Ok(false),
+        Some(1) if ran.complaint.is_empty() => Ok(false),
+        Some(1) => Err(format!(
+            "{program} ended with 1, which means idle only if nothing is written to standard \
+             error, and it wrote: {}",
+            without_secrets(&ran.complaint, &arguments)
+        )),
         Some(code) => Err(format!("{program} ended with {code}, which is neither 0 nor 1")),
         None => Err(format!("{program} was killed")),
     }
@@ -245,6 +252,16 @@ mod tests {
         assert!(said(&["/bin/sh", "-c", "kill -9 $$"], 10_000).unwrap_err().contains("killed"));
         assert!(said(&["/nowhere/at-all"], 10_000).unwrap_err().contains("cannot be run"));
         assert!(said(&["/bin/sh", "-c", "sleep 5"], 50).unwrap_err().contains("did not end"));
+    }
+
+    #[test]
+    fn a_program_that_crashes_with_exit_code_1_is_not_idle() {
+        let crash = "echo \"KeyError: $0\" >&2; exit 1";
+        let why = said(&["/bin/sh", "-c", crash, "hunter2-secret"], 10_000).unwrap_err();
+        assert!(why.contains("standard error") && !why.contains("hunter2"), "{why}");
+
+        assert_eq!(said(&["/bin/sh", "-c", "echo nobody; exit 1"], 10_000), Ok(false));
+        assert_eq!(said(&["/bin/sh", "-c", "echo warning >&2"], 10_000), Ok(true));
     }
 
     #[test]
