@@ -223,7 +223,7 @@ async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
     }
 
     // A folder that cannot be made is reported with the journal.
-    let _ = std::fs::create_dir_all(&config.state);
+    let _ = spot_backend::state_files::create_directory(&config.state);
     Resolver::shared().remember_in(config.state.join("addresses.json"));
 
     let opening = async {

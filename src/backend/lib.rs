@@ -15,6 +15,7 @@ pub mod link;
 mod real_clock;
 pub mod revision;
 mod secret;
+pub mod state_files;
 mod stopwatch;
 
 use std::collections::BTreeMap;

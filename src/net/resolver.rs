@@ -10,6 +10,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard};
 use std::time::Duration;
 
+use spot_backend::state_files;
 use tokio::net::TcpStream;
 
 /// How long a connection waits for DNS if an earlier address is known.
@@ -90,7 +91,7 @@ impl Resolver {
         let has_new_address = found.iter().any(|ip| !before.contains(ip));
         if has_new_address && let Some(file) = &state.file {
             // The journal is on the same disk, and reports if that cannot be written.
-            let _ = std::fs::write(file, serde_json::to_vec(&state.by_name)?);
+            let _ = state_files::replace(file, &serde_json::to_vec(&state.by_name)?);
         }
         Ok(found)
     }
@@ -123,6 +124,22 @@ mod tests {
 
     const OLD: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
     const NEW: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 3));
+
+    #[tokio::test]
+    async fn the_file_of_addresses_is_replaced_and_never_overwritten() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("addresses.json");
+        let mut resolver = Resolver { look_up: |_| Ok(vec![OLD]), state: Arc::default() };
+        resolver.remember_in(file.clone());
+        resolver.addresses("pve1").await.unwrap();
+        let before = std::fs::File::open(&file).unwrap();
+
+        resolver.look_up = |_| Ok(vec![NEW]);
+        resolver.refresh("pve1".to_owned()).unwrap();
+
+        assert_eq!(io::read_to_string(before).unwrap(), r#"{"pve1":["127.0.0.2"]}"#);
+        assert_eq!(std::fs::read_to_string(file).unwrap(), r#"{"pve1":["127.0.0.3"]}"#);
+    }
 
     #[tokio::test]
     async fn the_last_address_is_used_only_while_dns_fails_or_hangs() {

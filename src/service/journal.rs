@@ -33,6 +33,7 @@ use lock::{had_a_journal, lock};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
+use spot_backend::state_files;
 use spot_model::operation::{Operation, OperationEvent};
 use spot_model::{HostName, Moment, Vmid};
 use spot_planner::detect;
@@ -119,7 +120,7 @@ impl Journal {
     pub fn open(path: &Path, cluster: &str, holder: &str) -> Result<JournalStore, JournalError> {
         let place = path.display().to_string();
         if let Some(folder) = path.parent() {
-            std::fs::create_dir_all(folder)
+            state_files::create_directory(folder)
                 .map_err(|fault| JournalError::unwritable(&place, &fault))?;
         }
 
@@ -134,6 +135,10 @@ impl Journal {
             );
         }
 
+        // SQLite would create the file for all to read. Its log gets the mode of this file.
+        if !path.exists() {
+            state_files::open(path).map_err(|fault| JournalError::unwritable(&place, &fault))?;
+        }
         let connection = Connection::open(path).map_err(|fault| JournalError::of(&place, fault))?;
         let cluster = cluster.to_owned();
         let mut journal = Journal { connection, lock: Some(lock), place, file: None, cluster };

@@ -7,6 +7,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, PipeWriter, Read, Write};
 use std::net::TcpListener;
+use std::os::unix::fs::MetadataExt;
 use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -59,6 +60,21 @@ fn a_reload_fails_as_long_as_the_newest_policy_is_refused() {
     home.write("policies/home.yaml", POLICY);
     let (code, output) = home.run(&["reload"]);
     assert!(code == 0 && output.contains("spot.yaml and the policies"), "{code}: {output}");
+}
+
+#[test]
+fn without_systemd_the_state_directory_is_for_its_owner_alone() {
+    let home = Home::of(WORLD, POLICY);
+    home.configure(|config| config.replace("state: state", "state: private"));
+    let _service = home.service();
+
+    let state = home.path("private");
+    assert!(state.join("journal.db").exists() && state.join("policies.json").exists());
+    let files = fs::read_dir(&state).expect("listed").map(|entry| entry.expect("listed").path());
+    for path in files.chain([state.clone()]) {
+        let mode = path.metadata().expect("it exists").mode();
+        assert_eq!(mode & 0o077, 0, "{} has the mode {mode:o}", path.display());
+    }
 }
 
 /// Reads `sd_notify` messages until one begins with `wanted`.

@@ -7,10 +7,11 @@
 //! signature are ignored.
 
 use std::fs::{self, File};
-use std::io::{Read, Write};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
+use spot_backend::state_files;
 use spot_policy::text::PolicyFile;
 
 use super::{Commit, PolicyOrigin};
@@ -104,12 +105,8 @@ impl CachedPolicy {
             return Ok(());
         }
 
-        fs::create_dir_all(state)?;
-        let temporary = place.with_extension("json.new");
-        let mut file = File::create(&temporary)?;
-        file.write_all(&text)?;
-        file.sync_all()?;
-        fs::rename(&temporary, &place)
+        state_files::create_directory(state)?;
+        state_files::replace(&place, &text)
     }
 }
 

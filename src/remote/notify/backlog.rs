@@ -3,13 +3,13 @@
 
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
-use std::fs::{self, File};
-use std::io::Write;
+use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
+use spot_backend::state_files;
 use spot_planner::facts::{Blocked, blocked};
 use spot_planner::status::Status;
 use spot_service::TaskFaults;
@@ -148,13 +148,8 @@ impl Backlog {
         self.fault.replace(fault.map(|fault| self.faults.add(fault)));
     }
 
-    /// Replaces the file atomically, so that a power cut leaves either the old or the new one.
     fn write(&self) -> std::io::Result<()> {
         let Some(path) = &self.file else { return Ok(()) };
-        let temporary = path.with_extension("new");
-        let mut file = File::create(&temporary)?;
-        file.write_all(&serde_json::to_vec(&self.saved)?)?;
-        file.sync_all()?;
-        fs::rename(temporary, path)
+        state_files::replace(path, &serde_json::to_vec(&self.saved)?)
     }
 }

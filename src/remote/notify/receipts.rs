@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ring::digest::{SHA256, digest};
+use spot_backend::state_files;
 use spot_service::outbox::{Outbox, SentProblems};
 
 use super::{Channel, Provider};
@@ -31,7 +32,7 @@ impl Receipts {
     pub fn save(&mut self, sent: SentProblems) {
         if sent != self.saved {
             let json = serde_json::to_vec(&sent).expect("problems are always JSON");
-            if fs::write(&self.file, json).is_ok() {
+            if state_files::replace(&self.file, &json).is_ok() {
                 self.saved = sent;
             }
         }

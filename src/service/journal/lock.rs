@@ -1,9 +1,11 @@
 //! The lock file beside the journal: one writer at a time. The kernel releases it however a process
 //! ends.
 
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::{File, TryLockError};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
+
+use spot_backend::state_files;
 
 use super::JournalError;
 
@@ -43,13 +45,8 @@ fn held_by(path: &Path, file: &mut File) -> JournalError {
 pub(super) fn lock(path: &Path) -> Result<File, JournalError> {
     let lock_path = lock_path(path);
     let place = path.display().to_string();
-    let mut file = OpenOptions::new()
-        .read(true)
-        .write(true)
-        .create(true)
-        .truncate(false)
-        .open(&lock_path)
-        .map_err(|fault| JournalError::unwritable(&place, &fault))?;
+    let mut file =
+        state_files::open(&lock_path).map_err(|fault| JournalError::unwritable(&place, &fault))?;
 
     match file.try_lock() {
         Ok(()) => {}

@@ -200,7 +200,7 @@ impl Mirror<'_> {
             _ => "--object-format=sha1",
         };
 
-        fs::create_dir_all(&self.folder).map_err(|why| MirrorError {
+        spot_backend::state_files::create_directory(&self.folder).map_err(|why| MirrorError {
             sentence: format!("{} cannot be made: {why}", self.folder.display()),
             remedy: Some("check the disk and the permissions of `state` in spot.yaml"),
             too_large: false,
