@@ -191,7 +191,13 @@ impl Config {
     fn parse(path: &Path, text: &str, secrets: Secrets) -> Result<Config, Vec<Diagnostic>> {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
         let mut reader = ConfigReader::new(text, folder, secrets);
-        let config = reader.config();
+        let mut config = reader.config();
+        if let Some(config) = &mut config
+            && grants_access(path, GROUP_AND_OTHERS)
+        {
+            config.warnings.extend(reader.inline_secrets.iter().map(|key| exposed_secret(key)));
+        }
+
         let faults = reader.faults();
         match config {
             Some(config) if faults.is_empty() => Ok(config),
@@ -399,13 +405,28 @@ fn open_to((user, group): (u32, u32), mode: u32) -> u32 {
     if shared { mode & !GROUP_READS } else { mode }
 }
 
+/// Whether the file gives others any of these `permissions`.
+fn grants_access(path: &Path, permissions: u32) -> bool {
+    std::fs::metadata(path)
+        .is_ok_and(|file| open_to((file.uid(), file.gid()), file.mode()) & permissions != 0)
+}
+
+/// The warning about a secret in a `spot.yaml` that others may read. It is no error, because a URL
+/// only probably holds a secret, and because a service that refuses to start wakes no host.
+fn exposed_secret(key: &str) -> (String, String) {
+    (
+        format!("`{key}` contains a secret, and others may read spot.yaml"),
+        "write `{ credential: NAME }` in its place, and put the value into credentials/NAME beside \
+         spot.yaml (mode 0600)"
+            .to_owned(),
+    )
+}
+
 /// Reads a secret from a file without any of the permissions in `closed_to`.
 fn read_secret(path: &Path, closed_to: u32) -> Result<Secret, String> {
     let text = text_of(path)?;
     let shown = path.display();
-    let permissions =
-        std::fs::metadata(path).map_or(0, |file| open_to((file.uid(), file.gid()), file.mode()));
-    if permissions & closed_to != 0 {
+    if grants_access(path, closed_to) {
         return Err(format!(
             "{shown} contains a secret and others may read it; protect it with `chmod 600 {shown}`"
         ));

@@ -55,6 +55,8 @@ pub struct ConfigReader<'f> {
     folder: PathBuf,
     warnings: Vec<(String, String)>,
     secret_mode: Secrets,
+    /// The keys whose secret is written in the file itself.
+    pub inline_secrets: Vec<String>,
     /// By the path of its key, each secret that was looked for; `None` if it could not be read.
     pub secrets: BTreeMap<String, Option<Secret>>,
 }
@@ -83,7 +85,14 @@ type MappingEntries<'n> = BTreeMap<&'n str, Located<'n>>;
 impl<'f> ConfigReader<'f> {
     pub fn new(text: &'f str, folder: PathBuf, secret_mode: Secrets) -> ConfigReader<'f> {
         let read = reader::Reader::without_values("spot.yaml", text);
-        ConfigReader { read, folder, warnings: Vec::new(), secret_mode, secrets: BTreeMap::new() }
+        ConfigReader {
+            read,
+            folder,
+            warnings: Vec::new(),
+            secret_mode,
+            inline_secrets: Vec::new(),
+            secrets: BTreeMap::new(),
+        }
     }
 
     fn skips_secrets(&self) -> bool {
@@ -467,8 +476,27 @@ impl<'f> ConfigReader<'f> {
                 })
             }
             Value::Scalar { .. } | Value::List(_) | Value::Refused => {
-                self.text(at).map(address::small_scheme)
+                let text = self.text(at)?;
+                if may_have_login(text) {
+                    self.note_secret(at);
+                }
+                Some(address::small_scheme(text))
             }
+        }
+    }
+
+    /// Notes that the value of this key is a secret, unless it only says where one is stored.
+    fn note_secret(&mut self, at: &Located<'_>) {
+        if !matches!(at.node.value, Value::Map(_)) && !self.inline_secrets.contains(&at.path) {
+            self.inline_secrets.push(at.path.clone());
+        }
+    }
+
+    /// The same for a URL that anybody can use who knows its path.
+    fn note_secret_url(&mut self, at: &Located<'_>, url: &str) {
+        let uri = url.parse::<http::Uri>().ok();
+        if uri.as_ref().and_then(http::Uri::path_and_query).is_some_and(|rest| rest != "/") {
+            self.note_secret(at);
         }
     }
 
@@ -487,6 +515,7 @@ impl<'f> ConfigReader<'f> {
     fn dead_man(&mut self, at: &Located<'_>) -> Option<DeadMan> {
         let entries = self.entries(at, &keys::DEAD_MAN)?;
         let url = self.url_entry(&entries, at)?;
+        self.note_secret_url(&entries["url"], &url);
         let every = match entries.get("every") {
             Some(at) => Some(self.duration(at)?),
             None => None,

@@ -537,6 +537,35 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
 }
 
 #[test]
+fn a_secret_in_a_file_that_others_may_read_gets_a_warning() {
+    let folder = tempfile::tempdir().unwrap();
+    let warnings = |line: &str, mode: u32| {
+        write(folder.path(), "spot.yaml", &smallest(line), mode);
+        Config::check(&folder.path().join("spot.yaml")).unwrap()
+    };
+
+    for line in [
+        "notices: [{ webhook: 'https://api.telegram.org/bot1:hunter2/sendMessage' }]",
+        "notices: [{ ntfy: 'https://ntfy.sh/hunter2' }]",
+        "dead_man: { url: 'https://hc.example.org/ping/hunter2' }",
+        "checks: { a: { url: 'http://me:hunter2@nas/' } }",
+        "signals: { a: { url: 'http://nas/', headers: { X-Api-Key: hunter2 } } }",
+    ] {
+        let said = format!("{:?}", warnings(line, 0o644));
+        assert!(said.contains("others may read spot.yaml") && !said.contains("hunter2"), "{said}");
+        assert_eq!(warnings(line, 0o600), [], "{line}");
+    }
+
+    for line in [
+        "notices: [{ webhook: { credential: telegram } }]",
+        "notices: [{ ntfy: 'https://ntfy.sh/home', token: { file: token } }]",
+        "signals: { a: { url: 'http://nas/state', headers: { Accept: text/plain } } }",
+    ] {
+        assert_eq!(warnings(line, 0o644), [], "{line}");
+    }
+}
+
+#[test]
 fn a_tilde_means_the_home_directory() {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), "token", "abc-def\n", 0o600);

@@ -86,6 +86,9 @@ impl ConfigReader<'_> {
     fn ntfy(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let url = self.http_url(at, "ntfy")?;
         let token = self.optional_token(entries)?;
+        if token.is_none() {
+            self.note_secret_url(at, &url);
+        }
 
         let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
         let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
@@ -107,6 +110,9 @@ impl ConfigReader<'_> {
     fn webhook(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let url = self.http_url(at, "webhook")?;
         let token = self.optional_token(entries)?;
+        if token.is_none() {
+            self.note_secret_url(at, &url);
+        }
         let template = match entries.get("template") {
             Some(at) => {
                 let text = self.text(at)?.to_owned();

@@ -148,6 +148,9 @@ impl ConfigReader<'_> {
         let mut headers = BTreeMap::new();
         for (name, at) in self.read.open_fields(at)?.all() {
             let value = self.url_or_secret(&at)?;
+            if ["auth", "key", "token"].iter().any(|part| name.to_lowercase().contains(part)) {
+                self.note_secret(&at);
+            }
             let why = match HeaderName::try_from(name) {
                 Err(_) => "is not a valid header name: write one such as `X-Api-Key`",
                 Ok(name) if name == CONTENT_LENGTH || name == TRANSFER_ENCODING => {
