@@ -26,8 +26,8 @@ use super::rules::{self, RuleDraft};
 use super::{Migrations, Policy, QuorumPolicy};
 use crate::cross_checks::together;
 
-/// Larger files are rejected unread, because they cannot be policies.
-pub const LARGEST_FILE_BYTES: usize = 1 << 20;
+/// The limit for all files of a policy together. Reading takes up to 64 times as much memory.
+pub const LARGEST_POLICY_BYTES: usize = 1 << 20;
 
 /// The top-level keys of a policy file.
 pub const SECTIONS: &[&str] =
@@ -92,6 +92,10 @@ pub fn read_despite(
     missing: &[Diagnostic],
     from: Option<Timestamp>,
 ) -> ParsedPolicy {
+    if let Some(fault) = too_large(files.iter().map(|file| (&file.name, file.text.len() as u64))) {
+        return ParsedPolicy { policy: None, faults: vec![fault], marks: SourceMarks::default() };
+    }
+
     let files_missing = missing.iter().any(|fault| fault.severity == Severity::Error);
     let mut files: Vec<&PolicyFile> = files.iter().collect();
     files.sort_by(|left, right| left.name.cmp(&right.name));
@@ -186,14 +190,6 @@ pub(super) struct FileDraft {
 
 impl<'f> ParsedFile<'f> {
     fn read(file: &'f PolicyFile) -> ParsedFile<'f> {
-        if file.text.len() > LARGEST_FILE_BYTES {
-            let reader = Reader::new(&file.name, "");
-            let draft = FileDraft::default();
-            let mut parsed = ParsedFile { reader, draft, known: Completeness::Nothing };
-            parsed.reader.faults.push(too_large(&file.name, file.text.len() as u64));
-            return parsed;
-        }
-
         let mut reader = Reader::new(&file.name, &file.text);
         let Tree { root, broken, cut } = yaml::tree(reader.text());
         reader.broken(broken);
@@ -244,13 +240,22 @@ fn report_empty(reader: &mut Reader<'_>, text: &str) {
     }
 }
 
-/// The error for a file larger than [`LARGEST_FILE_BYTES`].
-pub fn too_large(file: &str, bytes: u64) -> Diagnostic {
-    Diagnostic::of_file(
-        file,
-        format!("this file has {bytes} bytes and was not read: at most 1 MiB is"),
-        "a policy has a few hundred lines; keep other files out of this directory",
-    )
+/// The error if files with these names and sizes exceed [`LARGEST_POLICY_BYTES`]. It names the
+/// largest of them.
+pub fn too_large(files: impl IntoIterator<Item = (impl AsRef<str>, u64)>) -> Option<Diagnostic> {
+    let files: Vec<_> = files.into_iter().collect();
+    let total = files.iter().fold(0, |total: u64, (_, bytes)| total.saturating_add(*bytes));
+    let (largest, _) = files.iter().max_by_key(|(_, bytes)| bytes)?;
+
+    (total > LARGEST_POLICY_BYTES as u64).then(|| {
+        Diagnostic::of_file(
+            largest.as_ref(),
+            format!(
+                "the policy was not read: it has {total} bytes in total, and the limit is 1 MiB"
+            ),
+            "a policy has a few hundred lines; keep other files out of this directory",
+        )
+    })
 }
 
 impl FileDraft {

@@ -20,7 +20,7 @@ const NAME: &str = "policies.json";
 /// The version of the file format; others are ignored.
 const VERSION: u32 = 1;
 /// The largest policy of any source, with JSON escapes.
-const LARGEST_BYTES: u64 = 256 << 20;
+const LARGEST_BYTES: u64 = 8 << 20;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CachedPolicy {

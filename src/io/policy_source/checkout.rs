@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::time::Duration;
 
-use spot_policy::text::{LARGEST_FILE_BYTES, PolicyFile};
+use spot_policy::text::{LARGEST_POLICY_BYTES, PolicyFile};
 
 use super::branch::mirror::MirrorError;
 use super::program::{GitError, GitLimits, git};
@@ -79,14 +79,14 @@ async fn read_file(folder: &Path, id: &str, name: &str) -> Result<Vec<u8>, Strin
 /// A file outside the repository is the same at every revision.
 fn read_unversioned(path: &Path) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    std::fs::File::open(path)?.take(LARGEST_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    std::fs::File::open(path)?.take(LARGEST_POLICY_BYTES as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
 async fn git_in(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, GitError> {
     let mut words = vec![OsStr::new("-C"), folder.as_os_str()];
     words.extend(arguments.iter().map(OsStr::new));
-    let output_bytes = LARGEST_FILE_BYTES as u64;
+    let output_bytes = LARGEST_POLICY_BYTES as u64;
     git(&words, &[], GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes, folder: None }).await
 }
 

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use nix::unistd::{User, geteuid};
 use ring::digest::{Context, SHA256};
 use spot_messages::MAY_NOT_READ;
-use spot_policy::text::{self, Diagnostic, LARGEST_FILE_BYTES, PolicyFile};
+use spot_policy::text::{self, Diagnostic, LARGEST_POLICY_BYTES, PolicyFile};
 
 use super::folder_watch::FolderWatch;
 use super::{
@@ -50,7 +50,7 @@ fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
             {
                 folders.push(path);
             } else if metadata.is_file()
-                && metadata.len() <= LARGEST_FILE_BYTES as u64
+                && metadata.len() <= LARGEST_POLICY_BYTES as u64
                 && ignored_files::may_be_meant(below)
             {
                 if files_inspected == ignored_files::LOOKED_INTO {
@@ -72,7 +72,7 @@ fn read_with_fingerprint(path: &Path) -> (PolicyRevision, String) {
     let mut reader = FolderReader::default();
     match fs::metadata(path) {
         Ok(found) if found.is_dir() => reader.add_folder(path),
-        Ok(_) => reader.add_file(path),
+        Ok(_) => reader.add_files(&[path.to_owned()]),
         Err(error) => reader.read_error(path, &error),
     }
 
@@ -117,12 +117,22 @@ impl FolderReader {
             return self.faults.push(too_many(&shown(folder)));
         }
 
-        for path in &paths {
-            self.add_file(path);
-        }
+        self.add_files(&paths);
         if paths.is_empty() {
             self.add_to_hash(folder, "empty");
             self.faults.push(none_there(&shown(folder)));
+        }
+    }
+
+    fn add_files(&mut self, paths: &[PathBuf]) {
+        let size = |path: &PathBuf| Some((shown(path), fs::metadata(path).ok()?.len()));
+        if let Some(fault) = text::too_large(paths.iter().filter_map(size)) {
+            self.add_to_hash(Path::new(&fault.file), &fault.message);
+            return self.faults.push(fault);
+        }
+
+        for path in paths {
+            self.add_file(path);
         }
     }
 
@@ -130,10 +140,6 @@ impl FolderReader {
         // Reading a pipe or a device would block.
         let bytes = match fs::metadata(path) {
             Ok(found) if !found.is_file() => return self.fault(path, "it is not a file"),
-            Ok(found) if found.len() > LARGEST_FILE_BYTES as u64 => {
-                self.add_to_hash(path, &found.len().to_string());
-                return self.faults.push(text::too_large(&shown(path), found.len()));
-            }
             Ok(_) => contents(path),
             Err(error) => Err(error),
         };
@@ -205,7 +211,7 @@ fn shown(path: &Path) -> String {
 /// Reads a file up to the size limit, even if it grows meanwhile.
 fn contents(path: &Path) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    File::open(path)?.take(LARGEST_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    File::open(path)?.take(LARGEST_POLICY_BYTES as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
@@ -347,8 +353,14 @@ mod tests {
         let odd = read_folder(folder.path()).faults.remove(0);
         assert_eq!((odd.line, odd.column), (2, 4));
 
-        write(folder.path(), "b.yaml", &vec![b'#'; LARGEST_FILE_BYTES + 1]);
+        write(folder.path(), "b.yaml", &vec![b'#'; LARGEST_POLICY_BYTES + 1]);
         says("was not read");
+
+        write(folder.path(), "b.yaml", &vec![b'#'; LARGEST_POLICY_BYTES / 2]);
+        write(folder.path(), "c.yaml", &vec![b'#'; LARGEST_POLICY_BYTES / 2]);
+        says("in total, and the limit is 1 MiB");
+        assert_eq!(read_folder(folder.path()).files, [], "nothing is read");
+        fs::remove_file(folder.path().join("c.yaml")).unwrap();
 
         fs::remove_file(folder.path().join("b.yaml")).unwrap();
         fs::create_dir(folder.path().join("b.yaml")).unwrap();

@@ -213,8 +213,11 @@ fn unusual_notations_are_accepted_or_refused_but_never_misread() {
     }
 
     assert!(describe(&[]).contains("there is no policy file here"));
-    let large = "#".repeat(LARGEST_FILE_BYTES + 1);
+    let large = "#".repeat(LARGEST_POLICY_BYTES + 1);
     assert!(describe(&[file("a.yaml", &large)]).contains("was not read"));
+    let (first, second) = large.split_at(1_000);
+    let said = describe(&[file("a.yaml", first), file("b.yaml", second)]);
+    assert!(said.starts_with("Error b.yaml:1:1") && said.contains("1048577 bytes"), "{said}");
 }
 
 #[test]
@@ -284,7 +287,7 @@ fn names_defined_in_a_broken_file_are_not_reported_as_missing() {
     }
 
     // A file that was not read may describe any host.
-    let large = "#".repeat(LARGEST_FILE_BYTES + 1);
+    let large = "#".repeat(LARGEST_POLICY_BYTES + 1);
     assert_eq!(told_beside(&large).matches("Error").count(), 1);
 
     let missing = [Diagnostic::of_file("c.yaml", "this cannot be read", "look")];

@@ -6,7 +6,7 @@
 use std::os::unix::fs::symlink;
 use std::process::Command;
 
-use spot_policy::text::LARGEST_FILE_BYTES;
+use spot_policy::text::LARGEST_POLICY_BYTES;
 use tempfile::TempDir;
 
 use super::super::program::GitError;
@@ -278,19 +278,22 @@ fn special_files_are_refused_with_a_message() {
     assert!(told.contains("policies/sub.yaml:1:1: this is a submodule"), "{told}");
 
     home.git(&["rm", "--quiet", "--cached", "policies/sub.yaml"]);
-    home.write("policies/large.yaml", &"#".repeat(LARGEST_FILE_BYTES + 1));
+    home.write("policies/large.yaml", &"#".repeat(LARGEST_POLICY_BYTES));
+    home.commit_with("large", &[]);
+    let told = refused(&mut source);
+    assert!(told.contains("policies/large.yaml:1:1: the policy was not read"), "{told}");
+
+    fs::remove_file(home.work().join("policies/large.yaml")).unwrap();
     home.write("policies/folder.yaml/deeper", "x");
     home.write("policies/binary.yaml", "a: b\n");
     fs::write(home.work().join("policies/binary.yaml"), b"a: \xff\n").unwrap();
-    home.commit_with("large, deep and binary", &[]);
+    home.commit_with("deep and binary", &[]);
     let Some(SourceUpdate::Refused { faults, .. }) = poll(&mut source) else { panic!("refused") };
     let told: Vec<String> = faults.iter().map(|f| format!("{}: {}", f.file, f.message)).collect();
     let told = told.join("\n");
-    for part in [
-        "policies/large.yaml: this file has 1048577 bytes and was not read",
-        "policies/folder.yaml: this is a directory",
-        "policies/binary.yaml: line 1 is not UTF-8",
-    ] {
+    for part in
+        ["policies/folder.yaml: this is a directory", "policies/binary.yaml: line 1 is not UTF-8"]
+    {
         assert!(told.contains(part), "{part} in {told}");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use spot_policy::text::{self, Diagnostic, LARGEST_FILE_BYTES, PolicyFile};
+use spot_policy::text::{self, Diagnostic, LARGEST_POLICY_BYTES, PolicyFile};
 
 use super::super::program::GitError;
 use super::super::{Commit, MOST_FILES, PolicyRevision, is_policy, none_there, text_of, too_many};
@@ -10,8 +10,6 @@ use super::LISTING_BYTES;
 use super::mirror::{Mirror, MirrorError};
 use crate::policy_source::ignored_files;
 
-/// The size limit for all policies of a commit together.
-const LARGEST_TREE_BYTES: u64 = 16 << 20;
 /// The most subfolders to inspect; each needs a git command.
 const FOLDERS_LOOKED_INTO: usize = 10;
 
@@ -61,13 +59,9 @@ impl Mirror<'_> {
             revision.faults.push(too_many(shown));
             return Ok(revision);
         }
-        let all: u64 = entries.iter().filter_map(|entry| entry.bytes).sum();
-        if all > LARGEST_TREE_BYTES {
-            revision.faults.push(Diagnostic::of_file(
-                shown,
-                format!("the policies have {all} bytes together and were not read: at most 16 MiB"),
-                "a policy has a few hundred lines; keep other files out of this directory",
-            ));
+        let sizes = entries.iter().filter_map(|entry| Some((&entry.name, entry.bytes?)));
+        if let Some(fault) = text::too_large(sizes) {
+            revision.faults.push(fault);
             return Ok(revision);
         }
 
@@ -102,6 +96,7 @@ impl Mirror<'_> {
         let candidates = files
             .into_iter()
             .filter(|entry| ignored_files::may_be_meant(Path::new(&entry.name)))
+            .filter(|entry| entry.bytes.is_some_and(|bytes| bytes <= LARGEST_POLICY_BYTES as u64))
             .take(ignored_files::LOOKED_INTO);
         let mut found = Vec::new();
         for entry in candidates {
@@ -138,9 +133,6 @@ impl Mirror<'_> {
         match (mode.as_str(), kind.as_str(), bytes) {
             ("120000", _, _) => not_a_file("this is a symbolic link, and no link is followed"),
             (_, "commit", _) => not_a_file("this is a submodule, and none is fetched"),
-            (_, "blob", Some(bytes)) if bytes > LARGEST_FILE_BYTES as u64 => {
-                Ok(Err(text::too_large(&name, bytes)))
-            }
             (_, "blob", Some(bytes)) => {
                 let read = self.run_local(&["cat-file", "blob", &id], bytes).await?;
                 Ok(text_of(&name, read).map_err(|fault| *fault))
