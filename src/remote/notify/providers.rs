@@ -316,11 +316,20 @@ impl Mail {
     async fn send(&self, notice: &Notice) -> Result<(), SendError> {
         let permanent =
             |why: &(dyn std::error::Error + 'static)| SendError::Permanent(describe(why));
-        let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_all_links(), notice.at);
+        let text = notice.text_with_all_links();
+        let severity = if notice.over {
+            String::new()
+        } else {
+            format!("Severity: {}\n", notice.severity.word())
+        };
+        let text = format!("{text}\n\n{severity}{:.0}, by spot\n", notice.at);
+        let mark =
+            if notice.severity == Severity::Urgent && !notice.over { "[urgent] " } else { "" };
+
         let message = Message::builder()
             .from(self.from.clone())
             .to(self.to.clone())
-            .subject(notice.title.as_str())
+            .subject(format!("{mark}{}", notice.title))
             .message_id(Some(self.message_id(notice)))
             .singlepart(SinglePart::plain(text))
             .map_err(|why| permanent(&why))?;

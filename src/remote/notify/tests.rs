@@ -728,7 +728,8 @@ fn a_mail_has_all_required_headers() {
         for line in [
             "MAIL FROM:<spot@example.org>",
             "RCPT TO:<a@example.org>",
-            "Subject: home: host3 vanished",
+            "Subject: [urgent] home: host3 vanished",
+            "Severity: urgent",
             "MIME-Version: 1.0",
             "Message-ID: <",
             "@example.org>\n",
