@@ -195,7 +195,7 @@ pub struct UpArgs {
     #[command(flatten)]
     pub lease: LeaseArgs,
     /// Why you need the host; `spot status` shows this text
-    #[arg(long, value_name = "TEXT")]
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
     pub because: Option<String>,
     /// Only switch the host on; do not move the guests that prefer it there
     #[arg(long)]

@@ -6,7 +6,7 @@ mod typed_line;
 
 use std::ffi::OsString;
 
-use clap::error::{ContextKind, ContextValue};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use jiff::tz::TimeZone;
 use spot_planner::status::{HostView, Status, typed_time};
 use spot_remote::control::Query;
@@ -18,11 +18,17 @@ use crate::client::target::Target;
 use crate::terminal::{Exit, output};
 use crate::{check, client};
 
-/// A usage error with a tip, if a time stands where the command has no place for one.
+/// A usage error with a tip, if a time stands where the command has no place for one, or a value
+/// was taken for an option.
 pub fn with_tip(mut error: clap::Error, typed: &[OsString]) -> clap::Error {
-    let correction = TypedLine::read(typed).and_then(|line| times::correct(&line, &[]));
-    if let Some(Correction { command, .. }) = correction {
-        let tip = format!("did you mean `{command}`?");
+    let Some(line) = TypedLine::read(typed) else { return error };
+    let corrected = times::correct(&line, &[]).map(|correction| correction.command);
+    // clap proposes to write `--` before such a value, which ends the options instead.
+    let joined =
+        line.option_with_dashed_value.filter(|_| error.kind() == ErrorKind::UnknownArgument);
+
+    if let Some(meant) = corrected.or(joined) {
+        let tip = format!("did you mean `{meant}`?");
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     error
@@ -135,5 +141,23 @@ fn hosts_to_list(line: &TypedLine, status: Option<&Status>, zone: &TimeZone) -> 
             sentence(hosts_that(&|host| bookings(host).contains(&first)), &from)
         }
         Some(_) => sentence(hosts_that(&|host| !bookings(host).is_empty()), &typed_from),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::cli::read_arguments;
+
+    #[test]
+    fn a_value_with_a_leading_dash_is_accepted_or_gets_a_tip_that_works() {
+        let read = |words: &[&str]| {
+            read_arguments(&words.iter().map(Into::into).collect::<Vec<_>>()).map(drop)
+        };
+        assert!(read(&["spot", "up", "host3", "--because", "-20 C outside"]).is_ok());
+
+        let error =
+            read(&["spot", "up", "host3", "--config", "-a b.yaml"]).unwrap_err().to_string();
+        assert!(error.contains("`--config='-a b.yaml'`") && !error.contains("'-- -"), "{error}");
+        assert!(read(&["spot", "up", "host3", "--config=-a b.yaml"]).is_ok());
     }
 }

@@ -21,6 +21,8 @@ pub struct TypedLine {
     pub words: Vec<Word>,
     /// The other options with their values, and then a program with its dashes.
     options: Vec<String>,
+    /// The first option whose value the grammar takes for an option, written as `--name=value`.
+    pub option_with_dashed_value: Option<String>,
 }
 
 pub struct Word {
@@ -43,9 +45,20 @@ impl TypedLine {
                 line.options.extend(rest.by_ref());
             } else if text.starts_with('-') {
                 let mut parts: Vec<_> = text.splitn(2, '=').map(str::to_owned).collect();
-                let mut known = command.into_iter().chain([&grammar]).flat_map(options_with_value);
-                if TIME_OPTIONS.contains(&text.as_str()) || known.any(|option| option == text) {
+                let known = command.into_iter().chain([&grammar]);
+                let option = known
+                    .flat_map(clap::Command::get_arguments)
+                    .find(|option| option.get_action().takes_values() && is_named(option, &text));
+                if TIME_OPTIONS.contains(&text.as_str()) || option.is_some() {
                     parts.extend(rest.next());
+                }
+
+                if let (Some(option), [_, value]) = (option, &parts[..])
+                    && value.starts_with('-')
+                    && !option.is_allow_hyphen_values_set()
+                {
+                    line.option_with_dashed_value
+                        .get_or_insert(format!("{text}={}", quoted(value)));
                 }
                 line.add_option(parts);
             } else if command.is_none() {
@@ -88,10 +101,8 @@ impl TypedLine {
     }
 }
 
-fn options_with_value(command: &clap::Command) -> impl Iterator<Item = String> {
-    let takes_value = |option: &&Arg| option.get_action().takes_values();
-    let options = command.get_arguments().filter(takes_value);
-    options.filter_map(Arg::get_long).map(|name| format!("--{name}"))
+fn is_named(option: &Arg, text: &str) -> bool {
+    option.get_long().is_some_and(|name| text.strip_prefix("--") == Some(name))
 }
 
 /// The words as they are typed into a shell.
