@@ -4,6 +4,7 @@
 //! cluster, the demo, stories and the advice. Behind these types, the program holds it only once.
 
 use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddrV4};
 use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
@@ -154,6 +155,14 @@ impl Waker for AnyWaker {
     async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
         self.0.send_wake_packets(targets).await
     }
+
+    async fn resolve(&self, name: &str) -> Vec<IpAddr> {
+        self.0.resolve(name).await
+    }
+
+    async fn contact(&self, server: SocketAddrV4) {
+        self.0.contact(server).await;
+    }
 }
 
 trait DynWaker {
@@ -164,6 +173,8 @@ trait DynWaker {
         &'a self,
         targets: &'a [WolTarget],
     ) -> BoxFuture<'a, Result<SentPackets, String>>;
+    fn resolve<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Vec<IpAddr>>;
+    fn contact(&self, server: SocketAddrV4) -> BoxFuture<'_, ()>;
 }
 
 impl<T: Waker> DynWaker for T {
@@ -184,6 +195,14 @@ impl<T: Waker> DynWaker for T {
         targets: &'a [WolTarget],
     ) -> BoxFuture<'a, Result<SentPackets, String>> {
         Box::pin(Waker::send_wake_packets(self, targets))
+    }
+
+    fn resolve<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Vec<IpAddr>> {
+        Box::pin(Waker::resolve(self, name))
+    }
+
+    fn contact(&self, server: SocketAddrV4) -> BoxFuture<'_, ()> {
+        Box::pin(Waker::contact(self, server))
     }
 }
 

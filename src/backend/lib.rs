@@ -20,6 +20,7 @@ mod stopwatch;
 
 use std::collections::BTreeMap;
 use std::future::Future;
+use std::net::{IpAddr, SocketAddrV4};
 use std::time::Duration;
 
 pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
@@ -216,4 +217,14 @@ pub trait Waker: Clone + 'static {
         &self,
         targets: &[spot_model::WolTarget],
     ) -> impl Future<Output = Result<SentPackets, String>>;
+
+    /// The addresses that DNS has for `name`; none if it has none, or may not be asked.
+    fn resolve(&self, _name: &str) -> impl Future<Output = Vec<IpAddr>> {
+        async { Vec::new() }
+    }
+
+    /// Opens and closes one TCP connection, so that the neighbour table gets an entry for `server`.
+    fn contact(&self, _server: SocketAddrV4) -> impl Future<Output = ()> {
+        async {}
+    }
 }
