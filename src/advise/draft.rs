@@ -148,7 +148,7 @@ impl Draft {
 
         let mut draft = Draft::default();
         for file in &files {
-            let text = file.text.trim_start_matches('\u{feff}');
+            let text = file.text.as_str();
             let Some(root) = yaml::tree(text).root else {
                 // The file has nothing but comments.
                 let lines = text.lines().map(str::trim).filter(|line| line.starts_with('#'));

@@ -100,11 +100,6 @@ fn line_of<'t>(fault: &Diagnostic, text: &'t str) -> Option<(&'t str, std::ops::
     let start = before.rfind(['\n', '\r']).map_or(0, |end| end + 1);
     let rest = &text[start..];
     let line = &rest[..rest.find(['\n', '\r']).unwrap_or(rest.len())];
-
-    // A byte order mark is not part of the text.
-    let mark = if line.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-    let line = &line[mark..];
-    let start = start + mark;
     if line.is_empty() || line.len() > LONGEST_LINE {
         return None;
     }

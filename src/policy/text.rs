@@ -195,7 +195,7 @@ impl<'f> ParsedFile<'f> {
         reader.broken(broken);
         let known = match (&root, cut) {
             // An empty file counts as unavailable, not as a policy without contents.
-            (None, false) if is_blank(&file.text) => Completeness::Nothing,
+            (None, false) if file.text.trim().is_empty() => Completeness::Nothing,
             (_, false) => Completeness::Whole,
             (Some(_), true) => Completeness::Part,
             (None, true) => Completeness::Nothing,
@@ -223,17 +223,13 @@ impl<'f> ParsedFile<'f> {
     }
 }
 
-fn is_blank(text: &str) -> bool {
-    text.chars().all(|c| c.is_whitespace() || c == '\u{feff}')
-}
-
 /// Warns about a file of comments only, which the owner may have disabled, and rejects an empty
 /// one. An empty file is more likely a failed copy, and its former contents must not count as
 /// deleted.
 fn report_empty(reader: &mut Reader<'_>, text: &str) {
     let start = Position { span: 0..0, path: String::new() };
     let help = "remove it, or write a policy";
-    if is_blank(text) {
+    if text.trim().is_empty() {
         reader.error(&start, "this file is empty", help)
     } else {
         reader.warning(&start, "this file has no settings", help)

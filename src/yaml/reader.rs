@@ -137,8 +137,6 @@ pub fn complaint(text: &str) -> Option<String> {
 pub struct Reader<'f> {
     file: &'f str,
     text: &'f str,
-    /// The length of a byte order mark before `text`.
-    bom_length: usize,
     line_starts: Vec<usize>,
     /// Whether values must not be quoted in errors, because they may be secrets.
     without_values: bool,
@@ -148,15 +146,11 @@ pub struct Reader<'f> {
 }
 
 impl<'f> Reader<'f> {
-    pub fn new(file: &'f str, whole: &'f str) -> Reader<'f> {
-        let text = whole.strip_prefix('\u{feff}').unwrap_or(whole);
-        let line_starts = line_starts(text);
-        let bom_length = whole.len() - text.len();
+    pub fn new(file: &'f str, text: &'f str) -> Reader<'f> {
         Reader {
             file,
             text,
-            bom_length,
-            line_starts,
+            line_starts: line_starts(text),
             without_values: false,
             faults: Vec::new(),
             zones: Vec::new(),
@@ -165,8 +159,8 @@ impl<'f> Reader<'f> {
 
     /// A reader that never quotes a value it could not parse, because people paste secrets in wrong
     /// places.
-    pub fn without_values(file: &'f str, whole: &'f str) -> Reader<'f> {
-        Reader { without_values: true, ..Reader::new(file, whole) }
+    pub fn without_values(file: &'f str, text: &'f str) -> Reader<'f> {
+        Reader { without_values: true, ..Reader::new(file, text) }
     }
 
     /// The tree of a file that must be complete and not empty.
@@ -201,8 +195,8 @@ impl<'f> Reader<'f> {
 
     /// Whether this key or its value contains an error.
     pub fn refused(&self, at: &Located<'_>) -> bool {
-        let begins = at.key.start + self.bom_length;
-        let ends = at.node.span.end + self.bom_length;
+        let begins = at.key.start;
+        let ends = at.node.span.end;
         self.faults
             .iter()
             .filter(|fault| fault.severity == Severity::Error)
@@ -327,7 +321,7 @@ impl<'f> Reader<'f> {
         // A range over several lines is reduced to the first one.
         let end = self.line_starts.get(line).map_or(self.text.len(), |next| *next);
         let end = at.span.end.min(at.span.start.max(self.text[..end].trim_end().len()));
-        let span = at.span.start + self.bom_length..end + self.bom_length;
+        let span = at.span.start..end;
         SourceMark { file: self.file.to_owned(), line, column, path: at.path.clone(), span }
     }
 
@@ -614,8 +608,7 @@ mod tests {
 
     #[test]
     fn lines_and_columns_count_characters_from_one() {
-        let reader = Reader::new("a.yaml", "\u{feff}ä: b\r\n  cö: d\n");
-        assert_eq!(reader.bom_length, 3);
+        let reader = Reader::new("a.yaml", "ä: b\r\n  cö: d\n");
         let at = reader.text().find('d').unwrap();
         assert_eq!(reader.line_and_column(at), (2, 7));
     }

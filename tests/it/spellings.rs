@@ -136,6 +136,7 @@ fn written(old: &str, new: &str) -> String {
 }
 
 fn reading(text: String) -> ParsedPolicy {
+    let text = spot_yaml::text::decoded(text.into()).expect("it is UTF-8");
     read(&[PolicyFile { name: "home.yaml".into(), text }])
 }
 

@@ -94,7 +94,7 @@ impl ConfigAdditions<'_> {
 
     /// Changes nothing else in the file, and nothing at all unless the result is valid.
     pub fn write(&self, file: &Path) -> anyhow::Result<()> {
-        let mut text = std::fs::read_to_string(file)?;
+        let mut text = edit::read(file)?;
         if let Some(price) = &self.price {
             text = edit::set(&text, &["price"], &scalar(price))?;
         }

@@ -335,9 +335,7 @@ impl Bundle {
             .files
             .files
             .iter()
-            .filter_map(|file| {
-                serde_yaml::from_str::<Value>(file.text.trim_start_matches('\u{feff}')).ok()
-            })
+            .filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok())
             .map(|mut file| {
                 snapshot::resolve_names(&mut file, input.seen);
                 anonymiser.filter_policy(&file)

@@ -7,20 +7,24 @@ use spot_yaml::yaml::{Entry, Node, Value, tree};
 
 use super::{Config, Secrets, describe};
 
+/// The text of the file at `path`, as `spot` reads it.
+pub fn read(path: &Path) -> anyhow::Result<String> {
+    super::text_of(path).map_err(anyhow::Error::msg)
+}
+
 /// `text` with `value`, which is YAML on one line, at `path`. Missing keys are added.
 pub fn set(text: &str, path: &[&str], value: &str) -> anyhow::Result<String> {
-    let (mark, text) = split_byte_order_mark(text);
     let root = root_of(text)?;
 
     let mut map = &root;
     for (depth, key) in path.iter().enumerate() {
         let Some(entry) = entries(map, key)?.iter().find(|entry| entry.key == *key) else {
-            return Ok(mark.to_owned() + &with_entry(text, map, &path[depth..], value)?);
+            return with_entry(text, map, &path[depth..], value);
         };
         if depth + 1 == path.len() {
             let start = entry.key_span.end;
             let end = end_of(text, &entry.node);
-            return Ok(format!("{mark}{}: {value}{}", &text[..start], &text[end..]));
+            return Ok(format!("{}: {value}{}", &text[..start], &text[end..]));
         }
         map = &entry.node;
     }
@@ -29,8 +33,7 @@ pub fn set(text: &str, path: &[&str], value: &str) -> anyhow::Result<String> {
 
 /// `text` with `item` first in the list of the top-level `key`.
 pub fn push(text: &str, key: &str, item: &str) -> anyhow::Result<String> {
-    let (mark, body) = split_byte_order_mark(text);
-    let root = root_of(body)?;
+    let root = root_of(text)?;
     let list = entries(&root, key)?.iter().find(|entry| entry.key == key);
     let first = list.and_then(|entry| match &entry.node.value {
         Value::List(items) => Some((&entry.node, items.first()?)),
@@ -47,13 +50,13 @@ pub fn push(text: &str, key: &str, item: &str) -> anyhow::Result<String> {
     };
 
     let start = first.span.start;
-    let (at, new) = if is_flow(body, list) {
+    let (at, new) = if is_flow(text, list) {
         (start, format!("{item}, "))
     } else {
-        let dash = body[..start].rfind('-').context("an item of a list begins with `-`")?;
-        (dash, format!("- {item}\n{}", indent_at(body, dash)))
+        let dash = text[..start].rfind('-').context("an item of a list begins with `-`")?;
+        (dash, format!("- {item}\n{}", indent_at(text, dash)))
     };
-    Ok(format!("{mark}{}{new}{}", &body[..at], &body[at..]))
+    Ok(format!("{}{new}{}", &text[..at], &text[at..]))
 }
 
 /// Refuses a `text` with which the service could not run in place of the file at `path`.
@@ -65,10 +68,6 @@ pub fn validate(path: &Path, text: &str) -> anyhow::Result<()> {
             faults.join("; ")
         )
     })
-}
-
-fn split_byte_order_mark(text: &str) -> (&str, &str) {
-    text.split_at(text.len() - text.trim_start_matches('\u{feff}').len())
 }
 
 fn root_of(text: &str) -> anyhow::Result<Node> {
@@ -190,7 +189,6 @@ mod tests {
             ("page:\n    a: 1 # c\n# d\nb: 1", "page:\n    a: 1 # c\n    url: new\n# d\nb: 1"),
             ("page:\n  a:\n  - [1]\nb: [2]\n", "page:\n  a:\n  - [1]\n  url: new\nb: [2]\n"),
             ("b: 1\n# d\n", "b: 1\n# d\n\npage:\n  url: new\n"),
-            ("\u{feff}page: {url: old}", "\u{feff}page: {url: new}"),
         ] {
             assert_eq!(set(before, &["page", "url"], "new").unwrap(), after);
         }

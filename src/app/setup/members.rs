@@ -72,7 +72,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let entry = cluster
             .config_entry(&self.config()?, node, &self.args.access, &mut self.prompter)
             .await?;
-        let text = std::fs::read_to_string(self.file)?;
+        let text = edit::read(self.file)?;
         let text = edit::set(&text, &["hosts", host.as_str()], &entry)?;
         edit::validate(self.file, &text)?;
 
@@ -130,7 +130,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             "{host} is no longer in the cluster's corosync.conf. Delete it from these lines:"
         ))?;
 
-        for line in lines_about(&std::fs::read_to_string(self.file)?, host) {
+        for line in lines_about(&edit::read(self.file)?, host) {
             // Any other line of this file may contain a secret.
             let text = if line.is_its_entry { line.text } else { "…" };
             say(&format!("    {}:{}: {text}", self.file.display(), line.number))?;

@@ -8,7 +8,6 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context;
 use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::Here;
@@ -52,10 +51,8 @@ impl TokenKey {
         struct File {
             token: TokenKey,
         }
-        let text = std::fs::read_to_string(config_file).unwrap_or_default();
-        serde_yaml::from_str::<File>(text.trim_start_matches('\u{feff}'))
-            .map(|file| file.token)
-            .unwrap_or_default()
+        let text = edit::read(config_file).unwrap_or_default();
+        serde_yaml::from_str::<File>(&text).map(|file| file.token).unwrap_or_default()
     }
 
     fn secret_file(&self, config_file: &Path, config: &Config) -> Option<PathBuf> {
@@ -224,8 +221,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The text of `spot.yaml` with this token, and its secret in the usual place.
     fn config_with_token(&self, id: &str) -> anyhow::Result<String> {
-        let before = std::fs::read_to_string(self.file)
-            .with_context(|| format!("cannot read {}", self.file.display()))?;
+        let before = edit::read(self.file)?;
         let value = format!("{{ id: \"{id}\", credential: {TOKEN_CREDENTIAL} }}");
         let after = edit::set(&before, &["token"], &value)?;
         edit::validate(self.file, &after)?;

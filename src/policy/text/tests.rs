@@ -188,10 +188,10 @@ fn errors_are_marked_below_the_line() {
 
 #[test]
 fn unusual_notations_are_accepted_or_refused_but_never_misread() {
-    let marked = format!("\u{feff}{}", SOUND.replace('\n', "\r\n"));
-    assert_eq!(describe(&[file("a.yaml", &marked)]), "");
+    let from_windows = SOUND.replace('\n', "\r\n");
+    assert_eq!(describe(&[file("a.yaml", &from_windows)]), "");
 
-    let wrong = format!("\u{feff}{}", SOUND.replace("low", "lwo").replace('\n', "\r\n"));
+    let wrong = SOUND.replace("low", "lwo").replace('\n', "\r\n");
     assert!(describe(&[file("a.yaml", &wrong)]).starts_with("Error a.yaml:3:18 "));
     assert!(
         render(&read(&[file("a.yaml", &wrong)]).faults, &[file("a.yaml", &wrong)]).contains("^^^")
