@@ -8,11 +8,12 @@ mod access;
 
 use std::fs::{File, Permissions};
 use std::io::Write as _;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use rustix::fs::{AtFlags, CWD, StatxAttributes, StatxFlags, statx};
+use tempfile::NamedTempFile;
 
 /// The name of a policy file that `spot` writes.
 pub const FIRST_POLICY: &str = "home.yaml";
@@ -90,7 +91,8 @@ pub fn back_up(path: &Path) -> anyhow::Result<PathBuf> {
 fn copy(path: &Path, to: &Path) -> std::io::Result<()> {
     let mut copy = Replacement::begin(path)?;
     copy.write(&std::fs::read(path)?)?;
-    std::fs::rename(&copy.temporary, to)
+    copy.temporary.persist(to)?;
+    Ok(())
 }
 
 /// Gives an existing file a new text, and returns where the old one is kept. Its owner, its
@@ -110,8 +112,7 @@ pub fn replace(path: &Path, text: &str) -> anyhow::Result<PathBuf> {
 pub struct Replacement {
     /// The old file, behind any symbolic links.
     file: PathBuf,
-    temporary: PathBuf,
-    handle: File,
+    temporary: NamedTempFile,
 }
 
 impl Replacement {
@@ -125,22 +126,19 @@ impl Replacement {
             ));
         }
 
-        let template = file.with_file_name(".spot-XXXXXX");
-        let (descriptor, temporary) = nix::unistd::mkstemp(&template)?;
-        let replacement = Replacement { file, temporary, handle: File::from(descriptor) };
-
-        access::copy(&replacement.file, &replacement.handle)?;
-        Ok(replacement)
+        let temporary = temporary_beside(&file)?;
+        access::copy(&file, temporary.as_file())?;
+        Ok(Replacement { file, temporary })
     }
 
     pub fn write(&mut self, contents: &[u8]) -> std::io::Result<()> {
-        self.handle.write_all(contents)?;
-        self.handle.sync_all()
+        self.temporary.as_file().write_all(contents)?;
+        self.temporary.as_file().sync_all()
     }
 
     /// Puts the new file in place of the old one, so that no reader gets half a file.
     pub fn finish(self) -> std::io::Result<()> {
-        std::fs::rename(&self.temporary, &self.file)?;
+        self.temporary.persist(&self.file)?;
         // The file is replaced already, so a directory that cannot be synced is no failure.
         if let Some(Ok(directory)) = self.file.parent().map(File::open) {
             let _ = directory.sync_all();
@@ -149,11 +147,9 @@ impl Replacement {
     }
 }
 
-impl Drop for Replacement {
-    fn drop(&mut self) {
-        // After `finish`, no file has this name.
-        let _ = std::fs::remove_file(&self.temporary);
-    }
+/// A hidden file that only its owner may read, and that is removed when it is dropped.
+fn temporary_beside(path: &Path) -> std::io::Result<NamedTempFile> {
+    NamedTempFile::with_prefix_in(".spot-", path.parent().unwrap_or(path))
 }
 
 /// Linux tells this since version 5.8. Before that, only the final rename fails.
@@ -164,19 +160,13 @@ fn is_mount_point(file: &Path) -> bool {
 
 /// Writes a temporary file and renames it, so that no reader gets half a file.
 pub fn write_file(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
-    let mut temporary = path.as_os_str().to_owned();
-    temporary.push(".new");
-    let temporary = PathBuf::from(temporary);
-
-    // Left over from an interrupted run; its permissions may be wrong.
-    let _ = std::fs::remove_file(&temporary);
     let write = || -> std::io::Result<()> {
-        let mut file =
-            std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
-        set_mode(&temporary, mode)?;
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        std::fs::rename(&temporary, path)
+        let file = temporary_beside(path)?;
+        set_mode(file.path(), mode)?;
+        file.as_file().write_all(text.as_bytes())?;
+        file.as_file().sync_all()?;
+        file.persist(path)?;
+        Ok(())
     };
     write().with_context(|| format!("cannot write {}", path.display()))
 }
