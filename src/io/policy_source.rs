@@ -9,7 +9,6 @@ mod branch;
 mod cache;
 mod checkout;
 mod folder;
-mod folder_watch;
 mod ignored_files;
 mod program;
 
@@ -32,8 +31,7 @@ use spot_yaml::text::{EncodingError, HELP, decoded};
 
 /// The most files of one policy.
 const MOST_FILES: usize = 100;
-/// The polling interval of a folder. It is read if the kernel reports a change or cannot report
-/// changes. A change counts once two polls have seen it.
+/// The polling interval of a folder. A change counts once two polls have seen it.
 const FOLDER_EVERY: Duration = Duration::from_secs(2);
 
 /// The source of the policies, as configured in `spot.yaml`.

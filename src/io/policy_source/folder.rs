@@ -1,9 +1,9 @@
 //! A folder of policies: its contents, and when they change.
 //!
-//! The whole folder is read after any change that the kernel reports (`folder_watch`): editors and
-//! deployment tools replace files, folders and links in many ways, but a hash of the contents
-//! detects them all. A change counts only if two polls in a row see the same contents, because the
-//! first half of a file that is being written may be a valid policy.
+//! The whole folder is read at each poll: editors and deployment tools replace files, folders and
+//! links in many ways, but a hash of the contents detects them all. A change counts only if two
+//! polls in a row see the same contents, because the first half of a file that is being written may
+//! be a valid policy.
 
 use std::fs::{self, File};
 use std::io::Read;
@@ -14,7 +14,6 @@ use ring::digest::{Context, SHA256};
 use spot_messages::MAY_NOT_READ;
 use spot_policy::text::{self, Diagnostic, LARGEST_POLICY_BYTES, PolicyFile};
 
-use super::folder_watch::FolderWatch;
 use super::{
     MOST_FILES, PolicyRevision, SHORT_DIGITS, ignored_files, is_policy, none_there, text_of,
     too_many,
@@ -223,13 +222,11 @@ pub struct FolderPoller {
     last_reported: Option<String>,
     /// The hash of a change that one poll has seen.
     pending: Option<String>,
-    folder_watch: FolderWatch,
 }
 
 impl FolderPoller {
     pub fn new(folder: &Path) -> FolderPoller {
-        let folder_watch = FolderWatch::new(folder);
-        FolderPoller { folder: folder.to_owned(), last_reported: None, pending: None, folder_watch }
+        FolderPoller { folder: folder.to_owned(), last_reported: None, pending: None }
     }
 
     pub fn folder(&self) -> &Path {
@@ -241,13 +238,6 @@ impl FolderPoller {
     /// A later change is returned once two polls in a row have seen it, so polls should be seconds
     /// apart.
     pub fn poll(&mut self) -> Option<PolicyRevision> {
-        // Always called, because it also starts the watch.
-        let may_have_changed = self.folder_watch.changed();
-        let is_up_to_date = self.last_reported.is_some() && self.pending.is_none();
-        if is_up_to_date && !may_have_changed {
-            return None;
-        }
-
         let (revision, hash) = read_with_fingerprint(&self.folder);
         if self.last_reported.as_ref() == Some(&hash) {
             self.pending = None;
