@@ -9,7 +9,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use jiff::civil::DateTime;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{DigitallySignedStruct, SignatureScheme};
@@ -17,6 +16,9 @@ use spot_net::Fingerprint;
 use spot_net::tls::{SignatureVerifier, public_name, server_name};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
+use x509_cert::Certificate;
+use x509_cert::der::Decode;
+use x509_cert::time::Time;
 
 /// A LAN answers within milliseconds.
 const LIMIT: Duration = Duration::from_secs(6);
@@ -133,71 +135,12 @@ impl ServerCertVerifier for RecordingVerifier {
     }
 }
 
-const SEQUENCE: u8 = 0x30;
-const VERSION: u8 = 0xa0;
-const UTC_TIME: u8 = 0x17;
-const GENERALISED_TIME: u8 = 0x18;
-
-/// `notBefore` and `notAfter`. No other field of X.509 is needed, so the few before them are
-/// skipped instead of adding a parser.
+/// `notBefore` and `notAfter`.
 fn validity(certificate: &[u8]) -> Option<(Timestamp, Timestamp)> {
-    let signed_part = element(element(certificate)?.content)?;
-    let mut fields = signed_part.content;
-    if fields.first() == Some(&VERSION) {
-        fields = element(fields)?.following;
-    }
-    // Serial number, signature algorithm, issuer.
-    for _ in 0..3 {
-        fields = element(fields)?.following;
-    }
-
-    let period = element(fields)?;
-    if period.tag != SEQUENCE {
-        return None;
-    }
-    let from = element(period.content)?;
-    let until = element(from.following)?;
-    Some((time(from.tag, from.content)?, time(until.tag, until.content)?))
-}
-
-struct DerElement<'a> {
-    tag: u8,
-    content: &'a [u8],
-    /// The bytes after the element.
-    following: &'a [u8],
-}
-
-/// The element at the start of `bytes`.
-fn element(bytes: &[u8]) -> Option<DerElement<'_>> {
-    let tag = *bytes.first()?;
-    let length = *bytes.get(1)?;
-    let rest = bytes.get(2..)?;
-
-    let (length, rest) = match length {
-        0..=0x7f => (usize::from(length), rest),
-        0x81..=0x84 => {
-            let length_bytes = usize::from(length & 0x7f);
-            let length =
-                rest.get(..length_bytes)?.iter().fold(0, |sum, byte| sum << 8 | usize::from(*byte));
-            (length, rest.get(length_bytes..)?)
-        }
-        _ => return None,
-    };
-    Some(DerElement { tag, content: rest.get(..length)?, following: rest.get(length..)? })
-}
-
-/// Accepts `261123101500Z`, also with a four-digit year.
-fn time(kind: u8, text: &[u8]) -> Option<Timestamp> {
-    let text = std::str::from_utf8(text).ok()?.strip_suffix('Z')?;
-    let whole = match kind {
-        // Two-digit years below 50 belong to this century (RFC 5280, 4.1.2.5.1).
-        UTC_TIME if text.get(..2)? < "50" => format!("20{text}"),
-        UTC_TIME => format!("19{text}"),
-        GENERALISED_TIME => text.to_owned(),
-        _ => return None,
-    };
-    let civil = DateTime::strptime("%Y%m%d%H%M%S", whole).ok()?;
-    Some(civil.to_zoned(jiff::tz::TimeZone::UTC).ok()?.timestamp())
+    let certificate = Certificate::from_der(certificate).ok()?;
+    let period = certificate.tbs_certificate().validity();
+    let instant = |time: Time| Timestamp::UNIX_EPOCH.checked_add(time.to_unix_duration()).ok();
+    instant(period.not_before).zip(instant(period.not_after))
 }
 
 #[cfg(test)]
