@@ -403,17 +403,11 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
 }
 
 fn wrapped_comment(sentence: &str) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in sentence.split_whitespace().map(escaped) {
-        let addition = format!(" {word}");
-        match lines.last_mut() {
-            Some(line) if ENTRY_INDENT.len() + line.len() + addition.len() <= WIDTH => {
-                line.push_str(&addition);
-            }
-            Some(_) | None => lines.push(format!("# {word}")),
-        }
-    }
-    lines
+    let options = textwrap::Options::new(WIDTH - ENTRY_INDENT.len() - "# ".len())
+        .break_words(false)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    let words: Vec<String> = sentence.split_whitespace().map(escaped).collect();
+    textwrap::fill(&words.join(" "), options).lines().map(|line| format!("# {line}")).collect()
 }
 
 #[cfg(test)]

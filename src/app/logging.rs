@@ -3,7 +3,7 @@
 //! Only `spot`'s own crates are ever logged. Libraries do not know which URLs and headers are
 //! secret, so no filter lets their lines through.
 
-use std::io::{self, IsTerminal};
+use std::io;
 
 use tracing::Subscriber;
 use tracing::level_filters::LevelFilter;
@@ -93,7 +93,7 @@ fn subscriber<W>(targets: Targets, writer: W) -> impl Subscriber + Send + Sync +
 where
     W: for<'w> MakeWriter<'w> + Send + Sync + 'static,
 {
-    let colour = io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none();
+    let colour = anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never;
     let lines = fmt::layer().with_writer(writer).with_ansi(colour).with_target(false);
     // Otherwise a closed pipe is reported on standard error, which then panics.
     let lines = lines.log_internal_errors(false);

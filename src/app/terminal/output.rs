@@ -7,6 +7,8 @@
 use std::io::{IsTerminal, Write};
 use std::sync::OnceLock;
 
+use anstream::{AutoStream, ColorChoice};
+use anstyle::AnsiColor;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use serde::Serialize;
@@ -14,7 +16,9 @@ use spot_messages::Text;
 use spot_model::Vmid;
 pub use spot_planner::status::escaped;
 use spot_planner::status::{GuestNames, LocalClock, needs_escape};
-use unicode_width::UnicodeWidthChar;
+use textwrap::core::Word;
+pub use textwrap::core::display_width;
+use textwrap::{WordSeparator, WordSplitter};
 
 /// The time zone of the policies, once they are read; the machine of `spot` is often in UTC.
 static ZONE: OnceLock<TimeZone> = OnceLock::new();
@@ -130,9 +134,7 @@ pub fn height() -> Option<usize> {
 
 /// Whether standard output supports colours.
 pub fn colourful() -> bool {
-    let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
-    let dumb = std::env::var_os("TERM").is_some_and(|term| term == "dumb");
-    terminal() && !set("NO_COLOR") && !dumb
+    AutoStream::choice(&std::io::stdout()) != ColorChoice::Never
 }
 
 /// The style of a word.
@@ -189,14 +191,15 @@ impl Console {
     }
 
     pub fn style(&self, style: Style, text: &str) -> String {
-        let code = match style {
-            Style::Bold => "1",
-            Style::Dim => "2",
-            Style::Green => "32",
-            Style::Yellow => "33",
-            Style::Red => "31",
+        let style = match style {
+            _ if !self.colour => anstyle::Style::new(),
+            Style::Bold => anstyle::Style::new().bold(),
+            Style::Dim => anstyle::Style::new().dimmed(),
+            Style::Green => AnsiColor::Green.on_default(),
+            Style::Yellow => AnsiColor::Yellow.on_default(),
+            Style::Red => AnsiColor::Red.on_default(),
         };
-        if self.colour { format!("\x1b[{code}m{}\x1b[0m", escaped(text)) } else { escaped(text) }
+        format!("{style}{}{style:#}", escaped(text))
     }
 
     pub fn local(&self, at: Timestamp) -> Zoned {
@@ -246,52 +249,26 @@ impl Console {
 }
 
 fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
-    let mut out = String::new();
-    let mut line = first.to_owned();
-    let mut has_words = false;
-    for word in unbreakable_parts(text) {
-        let fits = display_width(&line) + display_width(word) + usize::from(has_words) <= width;
-        if !fits && has_words {
-            out += line.trim_end();
-            out.push('\n');
-            line = indent.to_owned();
-            has_words = false;
-        }
-
-        if has_words {
-            line.push(' ');
-        }
-        line += word;
-        has_words = true;
-    }
-    out + line.trim_end()
+    // A command or a path must stay whole, so that it can be pasted.
+    let options = textwrap::Options::new(width)
+        .initial_indent(first)
+        .subsequent_indent(indent)
+        .break_words(false)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .word_separator(WordSeparator::Custom(unbreakable_parts));
+    let words: Vec<&str> = text.split_whitespace().collect();
+    textwrap::fill(&words.join(" "), options).trim_end().to_owned()
 }
 
 /// The words of `text`. A quoted item of a YAML list stays whole, so that it can be pasted.
-fn unbreakable_parts(text: &str) -> impl Iterator<Item = &str> {
-    let mut rest = text.trim_start();
-    std::iter::from_fn(move || {
-        let quoted = if rest.starts_with("`- {") { rest.find("}`").unwrap_or(0) } else { 0 };
-        let end = rest[quoted..].find(char::is_whitespace).map_or(rest.len(), |at| quoted + at);
-        let part = &rest[..end];
-        rest = rest[end..].trim_start();
-        (!part.is_empty()).then_some(part)
-    })
-}
-
-/// The displayed width of a text, without colour codes.
-pub fn display_width(text: &str) -> usize {
-    let mut columns = 0;
-    let mut in_escape = false;
-    for c in text.chars() {
-        match (in_escape, c) {
-            (false, '\x1b') => in_escape = true,
-            (false, _) => columns += c.width().unwrap_or(0),
-            (true, 'm') => in_escape = false,
-            (true, _) => {}
-        }
-    }
-    columns
+fn unbreakable_parts(mut text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
+    Box::new(std::iter::from_fn(move || {
+        let quoted = if text.starts_with("`- {") { text.find("}`").unwrap_or(0) } else { 0 };
+        let end = text[quoted..].find(' ').map_or(text.len(), |at| quoted + at + 1);
+        let part = &text[..end];
+        text = &text[end..];
+        (!part.is_empty()).then(|| Word::from(part))
+    }))
 }
 
 /// Columns as wide as their widest cell, with two spaces between them. The last column is wrapped
