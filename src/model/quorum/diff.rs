@@ -4,18 +4,10 @@
 
 use std::collections::BTreeMap;
 
+use similar::TextDiff;
+
 use super::conf::{Algorithm, Conf, DeviceSection};
 use crate::HostName;
-
-/// Lines of context around a change, as in `diff -u`.
-const CONTEXT: usize = 3;
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Line {
-    Kept(String),
-    Gone(String),
-    New(String),
-}
 
 /// A changed file, and its diff.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,18 +19,20 @@ pub struct ChangedFile {
 /// Changes `text` from the configuration `from` to `to`: votes, device section, and removed keys of
 /// the quorum section. `Err` names what the file lacks.
 pub fn change(text: &str, from: &Conf, to: &Conf) -> Result<ChangedFile, String> {
-    let lines = lines(text, from, to)?;
-    let in_new_file = |line: &Line| match line {
-        Line::Kept(text) | Line::New(text) => Some(format!("{text}\n")),
-        Line::Gone(_) => None,
-    };
-    Ok(ChangedFile { diff: unified(&lines), text: lines.iter().filter_map(in_new_file).collect() })
+    let lines: Vec<&str> = text.lines().collect();
+    let new_lines = changed_lines(&lines, from, to)?;
+    let [old, new] = [lines.join("\n"), new_lines.join("\n")].map(|text| text + "\n");
+
+    let diff = TextDiff::from_lines(&old, &new)
+        .unified_diff()
+        .header("/etc/pve/corosync.conf", "/etc/pve/corosync.conf.new")
+        .to_string();
+    Ok(ChangedFile { diff, text: new })
 }
 
-fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {
-    let lines: Vec<&str> = text.lines().collect();
-    let mut edit = Edit { lines: &lines, replaced: BTreeMap::new(), after: BTreeMap::new() };
-    let sections = sections(&lines)?;
+fn changed_lines(lines: &[&str], from: &Conf, to: &Conf) -> Result<Vec<String>, String> {
+    let mut edit = Edit { lines, replaced: BTreeMap::new(), after: BTreeMap::new() };
+    let sections = sections(lines)?;
 
     edit.version(&sections)?;
     for (_, node) in to.nodes.iter().filter(|(id, node)| from.votes_of(**id) != Some(node.votes)) {
@@ -222,63 +216,14 @@ impl Edit<'_> {
         Ok(())
     }
 
-    fn into_lines(mut self) -> Vec<Line> {
+    fn into_lines(mut self) -> Vec<String> {
         let mut out = Vec::new();
         for (at, line) in self.lines.iter().enumerate() {
-            let kept = (*line).to_owned();
-            match self.replaced.remove(&at) {
-                None => out.push(Line::Kept(kept)),
-                Some(new) if new.as_ref() == Some(&kept) => out.push(Line::Kept(kept)),
-                Some(new) => {
-                    out.push(Line::Gone(kept));
-                    out.extend(new.map(Line::New));
-                }
-            }
-            out.extend(self.after.remove(&at).unwrap_or_default().into_iter().map(Line::New));
+            out.extend(self.replaced.remove(&at).unwrap_or_else(|| Some((*line).to_owned())));
+            out.extend(self.after.remove(&at).unwrap_or_default());
         }
         out
     }
-}
-
-fn unified(lines: &[Line]) -> String {
-    let kept = |line: &Line| matches!(line, Line::Kept(_));
-    let near = |at: usize| {
-        let from = at.saturating_sub(CONTEXT);
-        lines[from..lines.len().min(at + CONTEXT + 1)].iter().any(|line| !kept(line))
-    };
-
-    let mut out = String::from("--- /etc/pve/corosync.conf\n+++ /etc/pve/corosync.conf.new\n");
-    let mut old_line = 1;
-    let mut new_line = 1;
-    let mut at = 0;
-    while at < lines.len() {
-        if !near(at) {
-            at += 1;
-            old_line += 1;
-            new_line += 1;
-            continue;
-        }
-
-        let end = (at..lines.len()).find(|end| !near(*end)).unwrap_or(lines.len());
-        let hunk = &lines[at..end];
-        let old_length = hunk.iter().filter(|line| !matches!(line, Line::New(_))).count();
-        let new_length = hunk.iter().filter(|line| !matches!(line, Line::Gone(_))).count();
-        out += &format!("@@ -{old_line},{old_length} +{new_line},{new_length} @@\n");
-        for line in hunk {
-            let (mark, text) = match line {
-                Line::Kept(text) => (' ', text),
-                Line::Gone(text) => ('-', text),
-                Line::New(text) => ('+', text),
-            };
-            out += &format!("{mark}{text}\n");
-        }
-
-        old_line += old_length;
-        new_line += new_length;
-        at = end;
-    }
-
-    out
 }
 
 /// The parts of a corosync.conf that determine the votes, for a cluster without a file.
