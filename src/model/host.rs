@@ -93,15 +93,11 @@ impl FromStr for Mac {
             1..=3 if parts.iter().all(|part| part.len() == parts[0].len()) => parts.concat(),
             _ => String::new(),
         };
-        if digits.len() != 12 || !digits.bytes().all(|b| b.is_ascii_hexdigit()) {
+        let mut bytes = [0u8; 6];
+        if hex::decode_to_slice(digits, &mut bytes).is_err() {
             return Err(format!(
                 "`{text}` is not a MAC address: six pairs of hexadecimal digits such as a8:a1:59:00:00:03"
             ));
-        }
-
-        let mut bytes = [0u8; 6];
-        for (at, byte) in bytes.iter_mut().enumerate() {
-            *byte = u8::from_str_radix(&digits[2 * at..2 * at + 2], 16).expect("two digits");
         }
 
         if bytes == [0; 6] {

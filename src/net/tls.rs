@@ -43,19 +43,12 @@ impl FromStr for Fingerprint {
     fn from_str(text: &str) -> Result<Fingerprint, String> {
         let bare = text.rsplit('=').next().unwrap_or_default();
         let digits: Vec<u8> = bare.bytes().filter(|b| !b": ".contains(b)).collect();
-        if digits.len() != 64 || !digits.iter().all(u8::is_ascii_hexdigit) {
-            return Err(format!(
+        hex::FromHex::from_hex(digits).map(Fingerprint).map_err(|_| {
+            format!(
                 "`{text}` is not a SHA-256 fingerprint: 32 pairs of hexadecimal digits with colons, \
                  as `pvenode cert info` shows them"
-            ));
-        }
-
-        let value = |digit: u8| (digit as char).to_digit(16).expect("checked above") as u8;
-        let mut bytes = [0; 32];
-        for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-            *byte = value(pair[0]) << 4 | value(pair[1]);
-        }
-        Ok(Fingerprint(bytes))
+            )
+        })
     }
 }
 

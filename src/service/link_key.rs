@@ -14,7 +14,7 @@ impl LinkKey {
     pub fn random() -> LinkKey {
         let mut bytes = [0; KEY_BYTES];
         SystemRandom::new().fill(&mut bytes).expect("the system has random numbers");
-        LinkKey(Secret::new(hexadecimal(&bytes)))
+        LinkKey(Secret::new(hex::encode(&bytes)))
     }
 
     /// The key as a visitor gave it.
@@ -23,15 +23,11 @@ impl LinkKey {
     }
 
     pub fn digest(&self) -> String {
-        hexadecimal(digest(&SHA256, self.0.reveal().as_bytes()).as_ref())
+        hex::encode(digest(&SHA256, self.0.reveal().as_bytes()).as_ref())
     }
 
     /// The whole link, below the address of the web UI.
     pub fn link(&self, page_url: &str) -> Secret {
         Secret::new(format!("{page_url}/hour/{}", self.0.reveal()))
     }
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -75,8 +75,7 @@ fn read_with_fingerprint(path: &Path) -> (PolicyRevision, String) {
         Err(error) => reader.read_error(path, &error),
     }
 
-    let digest = reader.fingerprint.finish();
-    let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    let hex = hex::encode(reader.fingerprint.finish());
     let commit = hex[..SHORT_DIGITS].into();
     (PolicyRevision { files: reader.files, faults: reader.faults, commit }, hex)
 }

@@ -299,8 +299,7 @@ impl Mail {
     fn message_id(&self, notice: &Notice) -> String {
         let letter = format!("{}\n{}\n{}\n{}", self.to, notice.at, notice.title, notice.text);
         let digest = digest::digest(&digest::SHA256, letter.as_bytes());
-        let hex: String = digest.as_ref()[..16].iter().map(|b| format!("{b:02x}")).collect();
-        format!("<{hex}@{}>", self.from.email.domain())
+        format!("<{}@{}>", hex::encode(&digest.as_ref()[..16]), self.from.email.domain())
     }
 
     /// This machine's full name, for the SMTP greeting.

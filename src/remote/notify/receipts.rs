@@ -49,6 +49,5 @@ fn file_name(Channel { provider, severity, only, .. }: &Channel) -> String {
     };
 
     let digest = digest(&SHA256, format!("{recipient} {severity:?} {only:?}").as_bytes());
-    let bytes = digest.as_ref();
-    format!("sent-{}-{:02x}{:02x}.json", provider.name(), bytes[0], bytes[1])
+    format!("sent-{}-{}.json", provider.name(), hex::encode(&digest.as_ref()[..2]))
 }
