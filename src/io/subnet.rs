@@ -12,7 +12,7 @@ use spot_model::door::AddressRange;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subnet {
     range: AddressRange,
-    prefix_length: u32,
+    prefix_length: u8,
     /// This machine's address in it, and the interface that has it.
     pub own_address: IpAddr,
     pub interface: String,
@@ -42,10 +42,7 @@ impl Subnet {
     }
 
     fn of(entry: &InterfaceAddress) -> Option<Subnet> {
-        let prefix_length = match ip(entry.netmask?)? {
-            IpAddr::V4(mask) => mask.to_bits().count_ones(),
-            IpAddr::V6(mask) => mask.to_bits().count_ones(),
-        };
+        let prefix_length = ipnet::ip_mask_to_prefix(ip(entry.netmask?)?).ok()?;
         let own_address = ip(entry.address?)?;
         let range = AddressRange::subnet(own_address, prefix_length)?;
         // A further address of an interface may have a label, as in `vmbr0:1`.

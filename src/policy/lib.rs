@@ -440,32 +440,9 @@ impl Match {
 }
 
 /// Whether `name` matches `pattern`, in which `*` matches any characters.
-///
-/// Greedy with a single backtracking point, so it takes at most |pattern| × |name| steps.
 pub fn matches_pattern(pattern: &str, name: &str) -> bool {
-    let pattern = pattern.as_bytes();
-    let name = name.as_bytes();
-
-    let mut p = 0;
-    let mut n = 0;
-    let mut star: Option<(usize, usize)> = None;
-    while n < name.len() {
-        if p < pattern.len() && pattern[p] == b'*' {
-            star = Some((p, n));
-            p += 1;
-        } else if p < pattern.len() && pattern[p] == name[n] {
-            p += 1;
-            n += 1;
-        } else if let Some((star_p, star_n)) = star {
-            star = Some((star_p, star_n + 1));
-            p = star_p + 1;
-            n = star_n + 1;
-        } else {
-            return false;
-        }
-    }
-
-    pattern[p..].iter().all(|byte| *byte == b'*')
+    // No name contains NUL, so this turns the wildcard for a single character off.
+    wildmatch::WildMatchPattern::<'*', '\0'>::new(pattern).matches(name)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -96,12 +96,7 @@ fn without_systemd(command: UnitCommand, program: &str) -> String {
 
 /// Quotes a path for a shell.
 pub fn quoted(path: &str) -> String {
-    let is_safe = |c: char| c.is_alphanumeric() || "/._-+:@,".contains(c);
-    if path.chars().all(is_safe) {
-        path.to_owned()
-    } else {
-        format!("'{}'", path.replace('\'', r"'\''"))
-    }
+    shell_words::quote(path).into_owned()
 }
 
 #[cfg(test)]

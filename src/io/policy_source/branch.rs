@@ -291,7 +291,7 @@ fn has_blank_or_control(text: &str) -> bool {
 
 /// Quotes a path for the shell in which git runs its ssh command.
 fn quoted(path: &Path) -> String {
-    format!("'{}'", path.to_string_lossy().replace('\'', r"'\''"))
+    shell_words::quote(&path.to_string_lossy()).into_owned()
 }
 
 /// A commit is checked again if the list of signers has changed.

@@ -1,6 +1,8 @@
 //! The requests that a door ignores, such as those of a monitor.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::IpAddr;
+
+use ipnet::IpNet;
 
 /// The addresses from `first` to `last`, which are of the same family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,19 +31,9 @@ impl AddressRange {
         (AddressRange::parse(text)?.first != address).then_some(address)
     }
 
-    pub fn subnet(address: IpAddr, length: u32) -> Option<AddressRange> {
-        let (first, last) = match address {
-            IpAddr::V4(address) if length <= Ipv4Addr::BITS => {
-                let hosts = Ipv4Addr::from_bits(u32::MAX.checked_shr(length).unwrap_or(0));
-                ((address & !hosts).into(), (address | hosts).into())
-            }
-            IpAddr::V6(address) if length <= Ipv6Addr::BITS => {
-                let hosts = Ipv6Addr::from_bits(u128::MAX.checked_shr(length).unwrap_or(0));
-                ((address & !hosts).into(), (address | hosts).into())
-            }
-            IpAddr::V4(_) | IpAddr::V6(_) => return None,
-        };
-        Some(AddressRange { first, last })
+    pub fn subnet(address: IpAddr, length: u8) -> Option<AddressRange> {
+        let subnet = IpNet::new(address, length).ok()?;
+        Some(AddressRange { first: subnet.network(), last: subnet.broadcast() })
     }
 
     pub fn first(&self) -> IpAddr {

@@ -7,7 +7,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 
 use nix::sys::signal::{Signal, kill};
-use nix::unistd::{AccessFlags, Pid, access, dup2_stdout, getpgid, getpgrp};
+use nix::unistd::{Pid, dup2_stdout, getpgid, getpgrp};
 use spot_model::HostName;
 
 use super::signals::{GroupWitness, Signals, comes_from_terminal};
@@ -23,12 +23,8 @@ const DEFAULT_PATH: &str = "/usr/local/bin:/bin:/usr/bin";
 
 /// Whether `name` is an executable file, or the name of one in `PATH`.
 pub fn is_program(name: &OsStr) -> bool {
-    let is_executable = |path: &Path| path.is_file() && access(path, AccessFlags::X_OK).is_ok();
-    if name.as_encoded_bytes().contains(&b'/') {
-        return is_executable(Path::new(name));
-    }
     let directories = std::env::var_os("PATH").unwrap_or_else(|| DEFAULT_PATH.into());
-    std::env::split_paths(&directories).any(|directory| is_executable(&directory.join(name)))
+    which::which_in(name, Some(directories), ".").is_ok()
 }
 
 /// How a program has ended.
