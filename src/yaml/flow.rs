@@ -1,4 +1,6 @@
-//! Writes a parsed value in one line again, so that a message can quote it for pasting.
+//! Writes YAML in one line: for the files that `spot` writes, and for messages that quote a value.
+
+use std::fmt::Display;
 
 use crate::yaml::{Node, Value};
 
@@ -14,10 +16,7 @@ pub fn in_one_line(node: &Node) -> String {
             text.clone()
         }
         Value::Scalar { text, .. } => quoted(text),
-        Value::List(items) => {
-            let items: Vec<String> = items.iter().map(in_one_line).collect();
-            format!("[{}]", items.join(", "))
-        }
+        Value::List(items) => list(items.iter().map(in_one_line)),
         Value::Map(entries) => {
             mapping(entries.iter().map(|entry| (entry.key.as_str(), in_one_line(&entry.node))))
         }
@@ -25,14 +24,20 @@ pub fn in_one_line(node: &Node) -> String {
     }
 }
 
+/// A list of values that are already written in one line.
+pub fn list(items: impl IntoIterator<Item = String>) -> String {
+    format!("[{}]", items.into_iter().collect::<Vec<_>>().join(", "))
+}
+
 /// A mapping of keys to values that are already written in one line.
-pub fn mapping<'a>(entries: impl IntoIterator<Item = (&'a str, String)>) -> String {
+pub fn mapping(entries: impl IntoIterator<Item = (impl Display, String)>) -> String {
     let entries: Vec<String> =
         entries.into_iter().map(|(key, value)| format!("{key}: {value}")).collect();
     if entries.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", entries.join(", ")) }
 }
 
-fn quoted(text: &str) -> String {
+/// Any text, in double quotes.
+pub fn quoted(text: &str) -> String {
     let escaped: String = text
         .chars()
         .map(|c| match c {

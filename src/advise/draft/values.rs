@@ -2,6 +2,7 @@
 
 use serde_yaml::Value;
 use serde_yaml::value::{Tag, TaggedValue};
+use spot_yaml::flow::{list, mapping, quoted};
 use spot_yaml::yaml::{self, Node};
 
 /// In a policy every single value is text, and its key says what it means. So `1.30` must not
@@ -53,19 +54,8 @@ pub fn flow(value: &Value) -> String {
                 is_word && serde_yaml::from_str(text).is_ok_and(|parsed: Value| parsed == *value);
             if stays_text { text.clone() } else { quoted(text) }
         }
-        Value::Sequence(all) => {
-            format!("[{}]", all.iter().map(flow).collect::<Vec<_>>().join(", "))
-        }
-        Value::Mapping(keys) => {
-            let pairs: Vec<_> =
-                keys.iter().map(|(key, value)| format!("{}: {}", flow(key), flow(value))).collect();
-            format!("{{ {} }}", pairs.join(", "))
-        }
+        Value::Sequence(all) => list(all.iter().map(flow)),
+        Value::Mapping(keys) => mapping(keys.iter().map(|(key, value)| (flow(key), flow(value)))),
         Value::Tagged(tagged) => name(&tagged.value),
     }
-}
-
-/// `text` in double quotes. A JSON string is also valid YAML.
-fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
 }

@@ -111,7 +111,7 @@ impl ConfigAdditions<'_> {
 /// A price as YAML, in quotes if its currency needs them.
 fn scalar(price: &str) -> String {
     let is_plain = price.chars().all(|c| c.is_alphanumeric() || " .€$£".contains(c));
-    if is_plain { price.to_owned() } else { serde_json::Value::from(price).to_string() }
+    if is_plain { price.to_owned() } else { spot_yaml::flow::quoted(price) }
 }
 
 #[cfg(test)]

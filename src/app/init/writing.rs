@@ -371,7 +371,7 @@ fn quoted_comment(name: &str) -> String {
 fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"/._-".contains(&b);
-    if text.bytes().all(is_allowed) { text } else { format!("'{}'", text.replace('\'', "''")) }
+    if text.bytes().all(is_allowed) { text } else { spot_yaml::flow::quoted(&text) }
 }
 
 #[cfg(test)]
