@@ -130,10 +130,8 @@ fn half_hours(opens: usize, minutes: usize) -> impl Iterator<Item = usize> {
 }
 
 fn day_number(name: &str) -> Option<usize> {
-    const NAMES: [&str; 7] =
-        ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-    let name = name.trim().to_lowercase();
-    NAMES.iter().position(|full| name.len() >= 3 && full.starts_with(&name))
+    let day = spot_yaml::times::weekday(name.trim())?;
+    usize::try_from(day.to_monday_zero_offset()).ok()
 }
 
 fn minute_of_week(day: usize, time: Time) -> usize {

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use jiff::Timestamp;
+pub use spot_yaml::times::time_of_day;
 
 /// The years 1970 to 8999, in seconds since 1970.
 const PLAUSIBLE_SECONDS: Range<i64> = 0..221_845_392_000;

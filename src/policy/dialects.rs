@@ -8,6 +8,7 @@
 mod in_words;
 
 use spot_yaml::reader::nearest;
+use spot_yaml::times::{self, Spellings, TimeOfDay};
 use spot_yaml::yaml::brief;
 
 /// The syntax of a text, and the cron expression most likely meant.
@@ -99,14 +100,20 @@ pub(super) fn pve_event(text: &str) -> Option<String> {
     if fits && has_colons { calendar_event(&words) } else { None }
 }
 
-/// `Mon-Thu 21:00:00` for `Mon-Thu 9pm` or `Mon-Thu 9 pm`.
+/// `Mon-Thu 21:00:00` for `Mon-Thu 21:00` or `Mon-Thu 9 pm`; `None` if `text` does not end in one
+/// time of day.
 fn in_24_hours(text: &str) -> Option<String> {
     let words: Vec<&str> = text.split_whitespace().collect();
-    let last = words.last().filter(|last| last.ends_with(['m', 'M']))?;
-    let length = if last.starts_with(char::is_numeric) { 1 } else { 2 };
-    let (days, clock) = words.split_at(words.len().checked_sub(length)?);
-    let time = super::scalars::time_of_day(&clock.join(" "))?;
-    Some(format!("{} {time}", days.join(" ")))
+    let (days, read) = time_at_end(&words).filter(|(_, read)| !read.ends_day())?;
+    Some(format!("{} {}", words[..days].join(" "), read.time))
+}
+
+/// The time of day in which `words` end, and the number of words before it. `8 pm` has two words.
+fn time_at_end(words: &[&str]) -> Option<(usize, TimeOfDay)> {
+    [2, 1].into_iter().find_map(|length| {
+        let before = words.len().checked_sub(length)?;
+        Some((before, TimeOfDay::read(&words[before..].join(" "), Spellings::Digits)?))
+    })
 }
 
 /// Joins `Mon - Fri` or `Mon, Wed` into one field.
@@ -144,7 +151,8 @@ fn without_user(words: &[&str]) -> Option<String> {
     let plain = user.starts_with(|c: char| c.is_ascii_lowercase()) && user.chars().all(named);
 
     // `mno` is a misspelt day.
-    let days = DAYS.iter().flat_map(|(_, names)| names.iter().copied());
+    let english = times::WEEKDAY_NAMES.into_iter().flat_map(|name| [name, &name[..3]]);
+    let days = DAYS.iter().flat_map(|(_, others)| others.iter().copied()).chain(english);
     let day = user.split('-').any(|part| nearest(part, days.clone()).is_some());
     (plain && !day).then(|| words[..5].join(" "))
 }
@@ -241,19 +249,22 @@ fn numbers(text: &str, last: u8) -> Option<String> {
     text.split(',').map(convert).collect::<Option<Vec<_>>>().map(|parts| parts.join(","))
 }
 
-/// Abbreviated days of the week in several languages; crontab's own come first.
+/// Each day in crontab's spelling, with the other names for which a message suggests it.
 const DAYS: [(&str, &[&str]); 7] = [
-    ("Sun", &["sun", "sunday", "su", "so", "sonntag", "dim", "dimanche", "dom"]),
-    ("Mon", &["mon", "monday", "mo", "montag", "lun", "lundi"]),
-    ("Tue", &["tue", "tuesday", "tu", "tues", "di", "dienstag", "mar", "mardi"]),
-    ("Wed", &["wed", "wednesday", "we", "mi", "mittwoch", "mer", "mercredi"]),
-    ("Thu", &["thu", "thursday", "th", "thur", "thurs", "do", "donnerstag", "jeu", "jeudi"]),
-    ("Fri", &["fri", "friday", "fr", "freitag", "ven", "vendredi"]),
-    ("Sat", &["sat", "saturday", "sa", "samstag", "sonnabend", "sam", "samedi"]),
+    ("Sun", &["su", "so", "sonntag", "dim", "dimanche", "dom"]),
+    ("Mon", &["mo", "montag", "lun", "lundi"]),
+    ("Tue", &["tu", "di", "dienstag", "mar", "mardi"]),
+    ("Wed", &["we", "mi", "mittwoch", "mer", "mercredi"]),
+    ("Thu", &["th", "do", "donnerstag", "jeu", "jeudi"]),
+    ("Fri", &["fr", "freitag", "ven", "vendredi"]),
+    ("Sat", &["sa", "samstag", "sonnabend", "sam", "samedi"]),
 ];
 
 /// The day of the week that a word means, in crontab's spelling.
 pub(super) fn weekday(word: &str) -> Option<&'static str> {
     let word = word.trim_end_matches('.').to_lowercase();
-    DAYS.iter().find(|(_, names)| names.contains(&word.as_str())).map(|(day, _)| *day)
+    let english = times::weekday(&word);
+    DAYS.iter()
+        .find(|(day, others)| times::weekday(day) == english || others.contains(&word.as_str()))
+        .map(|(day, _)| *day)
 }

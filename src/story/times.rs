@@ -6,12 +6,12 @@
 
 use std::time::Duration;
 
-use jiff::civil::{Date, Time};
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
 use spot_policy::scalars::ValueError;
+use spot_yaml::times::{self, Spellings, TimeOfDay};
 
-const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const MONDAY: Date = Date::constant(2026, 1, 5);
 
 pub(super) const FORM: &str = "write a weekday and a time, such as `Mon 07:30`";
@@ -58,15 +58,15 @@ fn first_from(text: &str, from: Timestamp, zone: &TimeZone) -> Result<Timestamp,
         let (text, weeks) = text.trim().split_once(" +").unwrap_or((text, "0w"));
         let weeks: u8 = weeks.strip_suffix('w')?.parse().ok()?;
         let (day, time) = text.trim().split_once(' ')?;
-        let weekday = i8::try_from(DAYS.iter().position(|known| *known == day)?).ok()?;
-        let time: Time = time.trim().parse().ok()?;
+        let weekday = times::weekday(day)?;
+        let time = TimeOfDay::read(time, Spellings::Digits).filter(|read| !read.ends_day())?.time;
 
         let first = zone
             .to_datetime(from)
             .date()
             .series(1.day())
             .take(8)
-            .filter(|date| date.weekday().to_monday_zero_offset() == weekday)
+            .filter(|date| date.weekday() == weekday)
             .filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok())
             .find(|at| at.timestamp() >= from)?;
         Some(first.checked_add(i64::from(weeks).weeks()).ok()?.timestamp())

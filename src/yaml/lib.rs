@@ -12,4 +12,5 @@ mod lookalikes;
 pub mod reader;
 pub mod scalars;
 pub mod text;
+pub mod times;
 pub mod yaml;

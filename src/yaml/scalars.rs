@@ -1,12 +1,11 @@
-//! Parses single values: durations, sizes, times of day, yes and no.
+//! Parses single values: durations, sizes, yes and no.
 //!
 //! Each function is pure and handles one text, so it can be fuzzed and tested alone. Each error
 //! says what is wrong and what to write.
 
 use std::time::Duration;
 
-use jiff::civil::Time;
-
+pub use super::times::{is_end_of_day, time_of_day};
 use super::yaml::brief;
 
 /// Why a value was rejected, and what to write instead.
@@ -107,43 +106,6 @@ pub fn decimal(text: &str) -> Option<String> {
     let thousands = places.len() == 3 && whole != "0" && !whole.is_empty();
     (!thousands && !places.contains([',', '.']) && !whole.contains('.'))
         .then(|| format!("{whole}.{places}"))
-}
-
-/// Parses a time of day: `8:00`, `18:30`, `8 pm`; `24:00` is the next midnight.
-pub fn time_of_day(text: &str) -> Option<Time> {
-    let lower_case = text.trim().to_ascii_lowercase();
-    let suffixes = [("am", 0), ("pm", 12)];
-    let am_pm = suffixes
-        .iter()
-        .find_map(|(word, added_hours)| Some((lower_case.strip_suffix(word)?, *added_hours)));
-    let clock = am_pm.map_or(lower_case.as_str(), |(clock, _)| clock.trim_end());
-
-    let mut parts = clock.split(':').map(|part| {
-        let plain = (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
-        if plain { part.parse::<i8>().ok() } else { None }
-    });
-    let hour = parts.next()??;
-    let rest: Vec<i8> = parts.collect::<Option<_>>()?;
-    let (minute, second) = match (rest.as_slice(), am_pm) {
-        ([], Some(_)) => (0, 0),
-        ([minute], _) => (*minute, 0),
-        ([minute, second], _) => (*minute, *second),
-        _ => return None,
-    };
-
-    let hour = match am_pm {
-        Some((_, added_hours)) if (1..=12).contains(&hour) => hour % 12 + added_hours,
-        Some(_) => return None,
-        None if (hour, minute, second) == (24, 0, 0) => 0,
-        None => hour,
-    };
-    Time::new(hour, minute, second, 0).ok()
-}
-
-/// Whether `text` is `24:00`, the midnight that ends a day. [`time_of_day`] cannot tell it from the
-/// one that begins it.
-pub fn is_end_of_day(text: &str) -> bool {
-    text.trim_start().starts_with("24") && time_of_day(text).is_some()
 }
 
 /// Parses a boolean in any of YAML's notations, for keys that expect one.
@@ -365,22 +327,5 @@ mod tests {
         }
         assert!(bandwidth("100 Mb/s").unwrap_err().help.contains("`100 Mbit/s` or `100 MB/s`"));
         assert!(bandwidth("110 MiB").is_err() && bandwidth("0 MiB/s").is_err());
-    }
-
-    #[test]
-    fn a_time_of_day_is_parsed() {
-        for (text, hour, minute) in [
-            ("8:00", 8, 0),
-            ("18:30", 18, 30),
-            ("24:00", 0, 0),
-            ("8 PM", 20, 0),
-            ("12:15am", 0, 15),
-        ] {
-            assert_eq!(time_of_day(text), Time::new(hour, minute, 0, 0).ok(), "{text}");
-        }
-
-        for text in ["", "8", "25:00", "8:60", "13 pm", "0 8", "8:", "1:2:3:4", "-1:00"] {
-            assert_eq!(time_of_day(text), None, "{text}");
-        }
     }
 }

@@ -284,7 +284,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 
     let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
     home.write("policies/home.yaml", &edited);
-    let (code, out, err) = typed(&home, &["9", "1", "hours", "1-7", "off", "4", "", "55", ""]);
+    let (code, out, err) = typed(&home, &["9", "1", "hours", "01-07", "off", "4", "", "55", ""]);
     assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
     assert!(lines.iter().all(|line| out.contains(line)), "{out}");
     assert!(out.contains("On daily from 07:00 to 01:00."), "{out}");

@@ -2,7 +2,7 @@
 
 use jiff::SignedDuration;
 use jiff::civil::Time;
-use spot_policy::scalars;
+use spot_yaml::times::{Notation, Spellings, TimeOfDay};
 
 use crate::hours::{clock, end_clock};
 
@@ -17,44 +17,11 @@ pub(super) struct TypedClock<'t> {
     notation: Notation,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Notation {
-    /// `5` or `5:30`, which may also be in the afternoon.
-    Ambiguous,
-    /// `5 pm` or `noon`
-    TwelveHour,
-    /// `05:00` or `17`
-    TwentyFourHour,
-    /// `24:00` or `midnight`
-    EndOfDay,
-}
-
 impl<'t> TypedClock<'t> {
     pub fn read(text: &'t str) -> Result<TypedClock<'t>, String> {
-        let is_digit = |c: char| c.is_ascii_digit();
-        let with_colon = match text.split_once('.') {
-            _ if text == "noon" => "12 pm".to_owned(),
-            _ if text == "midnight" => "24:00".to_owned(),
-            _ if is_bare_hour(text) => format!("{text}:00"),
-            // `9.5` may be meant as half past nine.
-            Some((hour, minutes)) if minutes.matches(is_digit).count() == 2 => {
-                format!("{hour}:{minutes}")
-            }
-            Some(_) | None => text.to_owned(),
-        };
-        let time = scalars::time_of_day(&with_colon)
-            .filter(|time| time.second() == 0)
+        let TimeOfDay { time, notation } = TimeOfDay::read(text, Spellings::Short)
+            .filter(|read| read.time.second() == 0)
             .ok_or_else(|| not_a_time(text))?;
-
-        let notation = if !with_colon.ends_with(is_digit) {
-            Notation::TwelveHour
-        } else if scalars::is_end_of_day(&with_colon) {
-            Notation::EndOfDay
-        } else if time.hour() <= 12 && !text.starts_with('0') {
-            Notation::Ambiguous
-        } else {
-            Notation::TwentyFourHour
-        };
         Ok(TypedClock { text, time, notation })
     }
 

@@ -3,7 +3,7 @@
 
 use jiff::civil::Time;
 
-use crate::scalars::time_of_day;
+use super::time_at_end;
 
 const FILLERS: [&str; 8] = ["every", "each", "on", "at", "of", "in", "the", "month"];
 const MONTHS: [&str; 12] =
@@ -50,15 +50,9 @@ pub(super) fn date(text: &str) -> Option<String> {
 /// The words that matter, in lower case, and the time of day at their end.
 fn words_and_time(text: &str) -> (Vec<String>, Time) {
     let text = text.to_lowercase().replace(',', " ");
-    let mut words: Vec<String> =
-        text.split_whitespace().filter(|word| !FILLERS.contains(word)).map(str::to_owned).collect();
+    let words: Vec<&str> = text.split_whitespace().filter(|word| !FILLERS.contains(word)).collect();
 
-    // `8 pm` has two words.
-    let timed = [2, 1].into_iter().find_map(|length| {
-        let begins = words.len().checked_sub(length)?;
-        Some((begins, time_of_day(&words[begins..].join(" "))?))
-    });
-    let (begins, time) = timed.unwrap_or((words.len(), EXAMPLE));
-    words.truncate(begins);
-    (words, time)
+    let (before, time) =
+        time_at_end(&words).map_or((words.len(), EXAMPLE), |(before, read)| (before, read.time));
+    (words[..before].iter().map(|word| (*word).to_owned()).collect(), time)
 }

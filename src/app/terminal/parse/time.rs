@@ -7,7 +7,8 @@ use jiff::fmt::temporal::Pieces;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use jiff::{Timestamp, Zoned};
 use spot_model::outside_time::without_hour_24;
-use spot_policy::scalars::{duration, is_end_of_day, time_of_day};
+use spot_policy::scalars::duration;
+use spot_yaml::times::{Spellings, TimeOfDay, weekday};
 
 const FORMS: &str = "write a time such as 18:00, a day and time such as `tomorrow 8:00`, \
                      `Sat 09:00` or `YYYY-MM-DD 07:30`, or a timestamp such as YYYY-MM-DDT06:30:00Z";
@@ -44,17 +45,11 @@ impl Day {
     }
 
     fn named(word: &str) -> Option<Day> {
-        const DAYS: [&str; 7] =
-            ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
         match word.trim_end_matches([',', '.']).to_lowercase().as_str() {
             "today" => Some(Day::Today),
             "tomorrow" => Some(Day::Tomorrow),
             word if let Some(date) = date_with_full_year(word) => Some(Day::Date(date)),
-            word => DAYS
-                .into_iter()
-                .zip(Weekday::Monday.cycle_forward())
-                .find(|(name, _)| word.len() >= 3 && name.starts_with(word))
-                .map(|(_, day)| Day::Next(day)),
+            word => weekday(word).map(Day::Next),
         }
     }
 
@@ -82,13 +77,13 @@ impl Day {
 
 impl TypedTime {
     pub(super) fn read(text: &str) -> Option<TypedTime> {
-        let text = &without_hour_24(&with_clock_times(text));
+        let text = &without_hour_24(text);
         if text.trim().eq_ignore_ascii_case("now") {
             Some(TypedTime::Now)
         } else if let Ok(at) = text.parse() {
             Some(TypedTime::Instant(at))
-        } else if let Some(time) = time_of_day(text) {
-            Some(TypedTime::TimeOfDay(time))
+        } else if let Some(read) = TimeOfDay::read(text, Spellings::Words) {
+            Some(TypedTime::TimeOfDay(read.time))
         } else if let Some(typed) = TypedTime::with_day(text) {
             Some(typed)
         } else {
@@ -115,11 +110,11 @@ impl TypedTime {
             return Some(TypedTime::WholeDay(day));
         }
 
-        let time = time_of_day(&clock)?;
-        Some(if is_end_of_day(&clock) {
+        let read = TimeOfDay::read(&clock, Spellings::Words)?;
+        Some(if read.ends_day() {
             TypedTime::EndOfDay(day)
         } else {
-            TypedTime::DayAndTime(day, time)
+            TypedTime::DayAndTime(day, read.time)
         })
     }
 
@@ -233,18 +228,6 @@ fn missing_date(word: &str) -> Option<String> {
 
 fn why_unreadable(text: &str) -> String {
     mistake_in(text).unwrap_or_else(|| FORMS.to_owned())
-}
-
-/// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
-fn with_clock_times(text: &str) -> String {
-    text.split(' ')
-        .map(|word| match word.to_lowercase().as_str() {
-            "noon" => "12:00",
-            "midnight" => "24:00",
-            _ => word,
-        })
-        .collect::<Vec<_>>()
-        .join(" ")
 }
 
 /// The start of an agenda, which may have passed.
