@@ -196,7 +196,7 @@ impl fmt::Display for HostHours {
 impl FromStr for HostHours {
     type Err = String;
 
-    /// When a host is off: `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `always`,
+    /// When a host is off: `01:00-07:00`, `Mon-Fri from 01 to 07`, `11 pm - 6:30 am`, `always`,
     /// `never`, `history` or `unchanged`. Hours after the word `on` say when it is on instead,
     /// and may be several ranges.
     fn from_str(text: &str) -> Result<HostHours, String> {
@@ -296,8 +296,8 @@ mod tests {
             ("on Mon-Fri 19:00-01:00,Sat,Sun 09:00-24:00", week),
             ("On Monday to Friday from 7 pm to 1am, and on Sat & Sun from 9 am to 24:00", week),
             ("on weekdays 19-1, weekends 9-24", week),
-            ("on Mon-Fri 7-9, 17-23", "on Mon-Fri 07:00-09:00, Mon-Fri 17:00-23:00"),
-            ("on Sat 9-12, daily 17-23", "on Sat 09:00-12:00, daily 17:00-23:00"),
+            ("on Mon-Fri 07-09, 17-23", "on Mon-Fri 07:00-09:00, Mon-Fri 17:00-23:00"),
+            ("on Sat 09-12, daily 17-23", "on Sat 09:00-12:00, daily 17:00-23:00"),
             ("on 0-24", "on daily 00:00-24:00"),
             ("off Sat,Sun 00:00-24:00", "Sat,Sun 00:00-24:00"),
             ("24:00-06:00", "00:00-06:00"),

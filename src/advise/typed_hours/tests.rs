@@ -20,12 +20,14 @@ fn notations_of_times(from: Time, until: Time) -> Vec<String> {
     };
     let mut notations = vec![
         written("%H:%M", "-", "%H:%M"),
-        written("%-H:%M", " – ", "%-H:%M"),
         written("%H.%M", "-", "%H.%M"),
         written("from %H:%M", " until ", "%H:%M"),
         written("%-I:%M %P", " to ", "%-I:%M %P"),
         written("%-I.%M%p", "-", "%-I.%M%p"),
     ];
+
+    let is_clear = [from, until].iter().any(|time| !(1..=12).contains(&time.hour()));
+    notations.extend(is_clear.then(|| written("%-H:%M", " – ", "%-H:%M")));
 
     // Beside an `am` or `pm`, `11:00` is on the twelve-hour clock too.
     if !(10..=12).contains(&until.hour()) {
@@ -41,8 +43,7 @@ fn notations_of_times(from: Time, until: Time) -> Vec<String> {
     if from.minute() == 0 && until.minute() == 0 {
         notations.push(written("%-I%P", "-", "%-I %P"));
         notations.extend(is_short.then(|| written("%-I", "-", "%-I%P")));
-        let looks_like_9_to_5 = from.hour() <= 12 && (1..from.hour()).contains(&until.hour());
-        notations.extend((!looks_like_9_to_5).then(|| written("%-H", "-", "%-H")));
+        notations.extend(is_clear.then(|| written("%-H", "-", "%-H")));
         notations.extend((until.hour() < 10).then(|| written("%H", "-", "%H")));
     }
 
@@ -137,11 +138,15 @@ fn several_ranges_are_read_with_each_separator() {
 #[test]
 fn a_refusal_names_the_part_that_is_wrong() {
     for (text, said) in [
-        ("on Mon-Fri 9-5", "write `09:00-17:00` for the day, `21:00-05:00` for the night, or `09"),
+        ("on Mon-Fri 9-5", "write `09:00-17:00`, `21:00-05:00` or `09:00-05:00`"),
+        ("on 9:30-5:30", "write `09:30-17:30`, `21:30-05:30` or `09:30-05:30`"),
+        ("on 5-11", "write `05:00-11:00` or `17:00-23:00`"),
+        ("on 9-12", "write `09:00-12:00` or `21:00-24:00`"),
+        ("off 7:30-midnight", "write `07:30-24:00` or `19:30-24:00`"),
         ("on 8:30-5", "`8:30-5` is ambiguous"),
         ("on 7 to midnight", "write `07:00-24:00` or `19:00-24:00`"),
         ("off Sat midnight-6", "write `00:00` or `24:00`"),
-        ("off 1-7, 13-15", "only `on` takes"),
+        ("off 01-07, 13-15", "only `on` takes"),
         ("on Mon-Fri 19-1, off Sat 9-12", "`on` and `off` cannot be mixed"),
         ("on Mon-Fri 19-1, Sat", "no hours follow `sat`"),
         ("on 19-1 Mon-Fri", "no hours follow `mon-fri`"),
@@ -151,7 +156,7 @@ fn a_refusal_names_the_part_that_is_wrong() {
         ("on 9.5-17", "`9.5` is not a time of day"),
         ("on 9-späť", "`späť` is not a time of day"),
         ("on 7:00", "`7:00` has no end"),
-        ("on 1-2-3", "a `-` too many"),
+        ("on 01-02-03", "a `-` too many"),
         ("on 0-0", "`0-0` ends when it begins"),
         ("on 24-24", "`24-24` ends when it begins"),
         ("at night", "names no hours"),

@@ -71,26 +71,25 @@ impl Times {
     }
 }
 
-/// What to write instead of `9-5` or `7-midnight`, which people mean in different ways. With minutes
-/// at both ends, a range is on the 24-hour clock.
+/// What to write instead of `9-5`, `5:30-11` or `7-midnight`, which people mean in different ways.
 fn possible_meanings(start: TypedClock<'_>, end: TypedClock<'_>) -> Option<String> {
-    if start.notation != Notation::Ambiguous {
+    let ends_at_midnight = end.text == "midnight";
+    let is_open = end.notation == Notation::Ambiguous || ends_at_midnight;
+    // `10:00-12:00` has no room for a leading zero, and `spot` itself writes these hours so.
+    let is_in_full = |clock: TypedClock<'_>| clock.text.len() >= "10:00".len();
+    if start.notation != Notation::Ambiguous || !is_open || (is_in_full(start) && is_in_full(end)) {
         return None;
     }
-    let written = |from: Time, until: Time| format!("`{}-{}`", clock(from), end_clock(until));
 
-    if end.text == "midnight" && is_bare_hour(start.text) {
-        return Some(start.am_and_pm().map(|from| written(from, end.time)).join(" or "));
-    }
+    let ends = if ends_at_midnight { [end.time; 2] } else { end.am_and_pm() };
+    let [early, late] = start.am_and_pm().map(|from| shorter(ends.map(|until| (from, until))));
+    let written = |(from, until): (Time, Time)| format!("`{}-{}`", clock(from), end_clock(until));
 
-    let has_bare_hour = is_bare_hour(start.text) || is_bare_hour(end.text);
-    (end.notation == Notation::Ambiguous && has_bare_hour && end.time < start.time).then(|| {
-        format!(
-            "{} for the day, {} for the night, or {}",
-            written(start.time, end.time.wrapping_add(HALF_A_DAY)),
-            written(start.time.wrapping_add(HALF_A_DAY), end.time),
-            written(start.time, end.time)
-        )
+    let literal = (start.time, end.time);
+    Some(if [early, late].contains(&literal) || start.time == end.time {
+        format!("{} or {}", written(early), written(late))
+    } else {
+        format!("{}, {} or {}", written(early), written(late), written(literal))
     })
 }
 
@@ -98,10 +97,6 @@ fn possible_meanings(start: TypedClock<'_>, end: TypedClock<'_>) -> Option<Strin
 fn shorter([first, second]: [(Time, Time); 2]) -> (Time, Time) {
     let minutes = first.0.duration_until(first.1).as_mins().rem_euclid(24 * 60);
     if (1..=HALF_A_DAY.as_mins()).contains(&minutes) { first } else { second }
-}
-
-fn is_bare_hour(text: &str) -> bool {
-    text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 pub(super) fn not_a_time(text: &str) -> String {

@@ -421,11 +421,11 @@ mod tests {
         for (typed, proposal, current, means_off) in [
             ("Sat,Sun all day", "on Mon-Fri 19-1", "on Mon-Fri 19-1", false),
             ("Sat,Sun all day", "on 17-23", "on 17-23", false),
-            ("Sat,Sun all day", "off 1-7", "history", false),
+            ("Sat,Sun all day", "off 01-07", "history", false),
             ("Sat,Sun all day", "off Sun all day", "off Sun all day", true),
             ("20:00-05:00", "on 17-23", "on 17-23", false),
-            ("23:00-06:00", "off 1-7", "history", true),
-            ("17:00-23:00", "off 1-7", "off 1-7", false),
+            ("23:00-06:00", "off 01-07", "history", true),
+            ("17:00-23:00", "off 01-07", "off 01-07", false),
         ] {
             let HostHours::Off { from, until, .. } = hours(typed) else { panic!("{typed}") };
             let is_off = likely_mean_off(from, until, &hours(proposal), &hours(current));
