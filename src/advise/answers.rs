@@ -166,13 +166,23 @@ impl HostHours {
 
     /// The hours as they are typed at a terminal. Daily hours are given by their shorter part.
     pub fn with_on_or_off(&self) -> String {
-        let HostHours::Off { days, from, until } = *self else { return self.to_string() };
-        let minutes_off = from.duration_until(until).as_mins().rem_euclid(24 * 60);
+        match *self {
+            HostHours::Off { days, from, until } if self.is_given_as_hours_on() => {
+                format!("on {}", HourRange { days, from: until, until: from })
+            }
+            HostHours::Off { .. } => format!("off {self}"),
+            _ => self.to_string(),
+        }
+    }
 
-        if days == Weekdays::ALL && minutes_off > 12 * 60 {
-            format!("on {}", HourRange { days, from: until, until: from })
-        } else {
-            format!("off {self}")
+    /// Whether [`Self::with_on_or_off`] names the hours in which the host is on.
+    pub fn is_given_as_hours_on(&self) -> bool {
+        match *self {
+            HostHours::Off { days, from, until } => {
+                let minutes_off = from.duration_until(until).as_mins().rem_euclid(24 * 60);
+                days == Weekdays::ALL && minutes_off > 12 * 60
+            }
+            _ => matches!(self, HostHours::On(_)),
         }
     }
 }

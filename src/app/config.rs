@@ -390,6 +390,8 @@ pub fn secret_of(path: &Path) -> Result<Secret, String> {
     read_secret(path, GROUP_AND_OTHERS)
 }
 
+/// Before a path, the command that closes the file to others.
+const PROTECT_COMMAND: &str = "chmod 600 ";
 const GROUP_AND_OTHERS: u32 = 0o077;
 const GROUP_READS: u32 = 0o040;
 /// The permissions that a systemd credential must not have. Those of the group are allowed: systemd
@@ -428,7 +430,7 @@ fn read_secret(path: &Path, closed_to: u32) -> Result<Secret, String> {
     let shown = path.display();
     if grants_access(path, closed_to) {
         return Err(format!(
-            "{shown} contains a secret and others may read it; protect it with `chmod 600 {shown}`"
+            "{shown} contains a secret and others may read it; protect it with `{PROTECT_COMMAND}{shown}`"
         ));
     }
 

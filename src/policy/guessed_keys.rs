@@ -44,7 +44,6 @@ pub(crate) fn improve_help(fault: &mut Diagnostic) {
     let means_holidays = ["holiday", "vacation"].contains(&key.trim_end_matches('s'));
     let means_off = key.split(['_', '-', ' ']).any(|word| WORDS_FOR_OFF.contains(&word));
     let means_always = key.split(['_', '-', ' ']).any(|word| word == "always");
-    let lacks_help_for_days = KEYS_FOR_DAYS.contains(&key) && !fault.help.starts_with(DAYS_HELP);
 
     fault.help = match fault.kind {
         FaultKind::UnknownKey | FaultKind::MisspeltKey if belongs_in_config => {
@@ -53,7 +52,7 @@ pub(crate) fn improve_help(fault: &mut Diagnostic) {
         FaultKind::UnknownKey | FaultKind::MisspeltKey if means_holidays => {
             HOLIDAYS_HELP.to_owned()
         }
-        FaultKind::UnknownKey if lacks_help_for_days => {
+        FaultKind::UnknownKey if KEYS_FOR_DAYS.contains(&key) => {
             format!("{DAYS_HELP}, as in `run: [{{ from: \"Sat,Sun 09:00\", to: \"23:00\" }}]`")
         }
         FaultKind::UnknownKey if means_always && !means_off => {
@@ -104,6 +103,8 @@ pub(crate) fn suggest_from_with_days(reader: &mut Reader<'_>, window: &Fields<'_
         && let Some(fault) = reader.faults.iter_mut().rfind(|fault| fault.path == days.path)
     {
         fault.help = format!("{DAYS_HELP}; write `from: \"{from}\"`");
+        // No general help may replace this one.
+        fault.kind = FaultKind::Other;
     }
 }
 

@@ -51,8 +51,7 @@ fn includes_night(from: Time, until: Time) -> bool {
 
 /// Whether the owner reads these hours as those in which a host is on.
 fn are_hours_on(hours: &HostHours) -> bool {
-    matches!(hours, HostHours::History | HostHours::Unchanged)
-        || hours.with_on_or_off().starts_with("on ")
+    matches!(hours, HostHours::History | HostHours::Unchanged) || hours.is_given_as_hours_on()
 }
 
 /// Whether hours without `on` or `off` probably mean off. They were typed in place of `proposal`,

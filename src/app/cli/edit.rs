@@ -28,7 +28,7 @@ use target::{EditedFile, Located};
 
 use crate::config_path::ConfigPath;
 use crate::terminal::output::{self, escaped};
-use crate::terminal::questions::{EditAgain, Interrupted, OFFER_TO_EDIT};
+use crate::terminal::questions::{EditAgain, Interrupted};
 use crate::terminal::{Exit, hints};
 
 pub const HELP: &str = "\
@@ -179,7 +179,7 @@ async fn edit_draft(
             Verdict::Invalid => return Ok(Outcome::Declined),
         };
 
-        match dialog.agrees(format!("{question} {OFFER_TO_EDIT}")).await {
+        match dialog.agrees(&question).await {
             Ok(true) => {}
             Ok(false) => return Ok(Outcome::Declined),
             Err(answer) if answer.is::<EditAgain>() => continue,

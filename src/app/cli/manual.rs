@@ -332,13 +332,9 @@ const TIPS: [(&str, &str); 16] = [
 /// The form that works, for an option that is unknown or missing.
 fn tip_for_option(error: &clap::Error) -> Option<&'static str> {
     let option = error.get(ContextKind::InvalidArg)?.to_string();
-    let is_down =
-        error.get(ContextKind::Usage).is_some_and(|usage| usage.to_string().contains(" down "));
     match error.kind() {
         ErrorKind::UnknownArgument if option == "--guest" => Some(GUEST_TIP),
-        ErrorKind::MissingRequiredArgument if is_down && option.contains("--until") => {
-            Some(END_TIP)
-        }
+        ErrorKind::MissingRequiredArgument if option.contains("--until") => Some(END_TIP),
         _ => None,
     }
 }

@@ -118,7 +118,7 @@ impl<'a> Redactor<'a> {
         }
 
         // The name of a file that exists is no secret that was pasted in the wrong place.
-        if Path::new(unquoted.trim_start_matches("chmod 600 ")).is_file() {
+        if Path::new(unquoted.trim_start_matches(super::PROTECT_COMMAND)).is_file() {
             return false;
         }
 

@@ -25,11 +25,6 @@ const INPUT_ENDED: &str = "the input ended before all questions were answered";
 #[error("cancelled")]
 pub struct Interrupted;
 
-/// A yes-or-no question that ends with these words also takes `e`, which results in [`EditAgain`].
-pub const OFFER_TO_EDIT: &str = "(e edits again)";
-/// This question takes `e` for yes, because that is the habit from the other one.
-pub const EDIT_IT_AGAIN: &str = "Edit it again?";
-
 /// The user has answered neither yes nor no, but wants to go back to the editor.
 #[derive(Debug, thiserror::Error)]
 #[error("the text is to be edited again")]
@@ -38,6 +33,8 @@ pub struct EditAgain;
 pub struct Prompter {
     terminal: bool,
     yes: bool,
+    /// Whether a yes-or-no question also takes `e`, which results in [`EditAgain`].
+    offers_edit: bool,
     /// The flags of the questions that could not be asked.
     missing: Vec<String>,
 }
@@ -53,7 +50,17 @@ pub struct Prompt<'a> {
 
 impl Prompter {
     pub fn new(yes: bool) -> Prompter {
-        Prompter { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
+        Prompter {
+            terminal: std::io::stdin().is_terminal(),
+            yes,
+            offers_edit: false,
+            missing: Vec::new(),
+        }
+    }
+
+    pub fn offering_edit(&mut self) -> &mut Prompter {
+        self.offers_edit = true;
+        self
     }
 
     /// Whether questions can be asked at a terminal.
@@ -227,8 +234,7 @@ impl Prompter {
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
                 "" => prompt("  An answer is needed here.\n")?,
-                "e" | "E" | "edit" if text == EDIT_IT_AGAIN => return Ok(Some(true)),
-                "e" | "E" | "edit" if text.ends_with(OFFER_TO_EDIT) => return Err(EditAgain.into()),
+                "e" | "E" | "edit" if self.offers_edit => return Err(EditAgain.into()),
                 answer => match yes_or_no(answer) {
                     Ok(is_yes) => return Ok(Some(is_yes)),
                     Err(why) => prompt(&format!("  {why}\n"))?,
@@ -388,7 +394,7 @@ mod tests {
 
     #[test]
     fn without_a_terminal_all_open_questions_are_listed() {
-        let mut prompter = Prompter { terminal: false, yes: false, missing: Vec::new() };
+        let mut prompter = Prompter { terminal: false, ..Prompter::new(false) };
         let question = |flag, given, proposal| Prompt { flag, text: "?", given, proposal };
         let plain = |text: &str| Ok::<_, String>(text.to_owned());
 
@@ -399,7 +405,7 @@ mod tests {
         let error = prompter.all_answered().unwrap_err().to_string();
         assert!(error.contains("--b\n  --c\n  --d") && !error.contains("--a"), "{error}");
 
-        let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };
+        let mut yes = Prompter { terminal: false, ..Prompter::new(true) };
         assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");
         assert_eq!(yes.decide("--c", "?", None).unwrap(), Some(false));
         assert_eq!(yes.consent("--e", "?").unwrap(), Some(true));

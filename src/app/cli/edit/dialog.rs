@@ -15,7 +15,7 @@ use tokio::sync::oneshot;
 use super::editor::Editor;
 use crate::cli::job::Signals;
 use crate::terminal::output;
-use crate::terminal::questions::{EDIT_IT_AGAIN, Interrupted, Prompter};
+use crate::terminal::questions::{EditAgain, Interrupted, Prompter};
 
 /// An editor that ends sooner may have only passed the file on to a window of its own.
 const RETURNS_AT_ONCE_WITHIN: SignedDuration = SignedDuration::from_secs(3);
@@ -88,15 +88,25 @@ impl Dialog {
     }
 
     pub async fn wants_to_edit_again(&mut self) -> anyhow::Result<bool> {
-        let answer = self.ask(|prompter| prompter.accept("--yes", EDIT_IT_AGAIN)).await?;
-        Ok(answer == Some(true))
+        let answer = self.ask(|prompter| {
+            match prompter.offering_edit().accept("--yes", "Edit it again?") {
+                // `e` is the habit from the question whether to save.
+                Err(answer) if answer.is::<EditAgain>() => Ok(Some(true)),
+                other => other,
+            }
+        });
+        Ok(answer.await? == Some(true))
     }
 
-    pub async fn agrees(&mut self, question: String) -> anyhow::Result<bool> {
+    /// Fails with [`EditAgain`] if the user wants to go back to the editor.
+    pub async fn agrees(&mut self, question: &str) -> anyhow::Result<bool> {
         if self.yes {
             return Ok(true);
         }
-        let answer = self.ask(move |prompter| prompter.consent("--yes", &question)).await?;
+
+        let question = format!("{question} (e edits again)");
+        let answer =
+            self.ask(move |prompter| prompter.offering_edit().consent("--yes", &question)).await?;
         Ok(answer == Some(true))
     }
 

@@ -181,8 +181,9 @@ impl Mirror<'_> {
 
     /// The error of a command that reads the branch's repository.
     fn remote_error(&self, failed: GitError) -> MirrorError {
+        let is_missing = matches!(&failed, GitError::Exited { complaint, .. } if complaint.contains(NO_REPOSITORY));
         let mut error = MirrorError::from(failed);
-        if self.branch.transport == GitTransport::File && error.sentence.contains(NO_REPOSITORY) {
+        if self.branch.transport == GitTransport::File && is_missing {
             error.remedy = Some(HIDDEN_REPOSITORY);
         }
         error.sentence = self.branch.url.mask_in(&error.sentence);
