@@ -9,7 +9,7 @@ hosts:
 
 machines:
   - { name: backup, kind: pbs, mac: "a8:a1:59:00:04:07", state: off, boot_seconds: 40, jobs: [{ id: garbage_collection, schedule: daily, lasts: 45m }] }
-  - { name: filer, kind: nas, mac: "a8:a1:59:00:04:08", state: off, boot_seconds: 120 }
+  - { name: filer, mac: "a8:a1:59:00:04:08", state: off, boot_seconds: 120 }
 
 qdevice: { algorithm: ffsplit, votes: 1, server: 10.0.0.9 }
 

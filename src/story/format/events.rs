@@ -27,9 +27,7 @@ const COMMANDS: &[&str] = &[
     "undrain",
     "freeze",
     "unfreeze",
-    "thaw",
     "test-wake",
-    "prove",
 ];
 /// The options of a command.
 const OPTIONS: &[&str] = &["by", "for", "from", "until", "because", "yes"];
@@ -325,7 +323,7 @@ fn host_command(verb: &str, host: HostName, from: Option<Timestamp>) -> Command 
         "drain" => Command::Drain { host, leave_others: false },
         "undrain" => Command::Undrain { host },
         "freeze" => Command::Freeze { host },
-        "unfreeze" | "thaw" => Command::Unfreeze { host },
+        "unfreeze" => Command::Unfreeze { host },
         _ => Command::TestWake { host },
     }
 }

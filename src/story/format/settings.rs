@@ -44,7 +44,7 @@ impl StoryDraft {
         };
 
         if let Some(located) = fields.get(reader, "mode") {
-            let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
+            let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act)];
             mode = reader.one_of(&located, &modes).unwrap_or(mode);
         }
         if let Some(located) = fields.get(reader, "here") {

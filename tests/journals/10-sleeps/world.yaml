@@ -5,7 +5,7 @@ hosts:
   - { name: host2, mac: "a8:a1:59:00:00:02", starts_with_power: true }
   - { name: host3, mac: "a8:a1:59:00:00:03", starts_with_power: true }
   - { name: host4, mac: "a8:a1:59:00:00:04", state: off, boot_seconds: 60 }
-machines: [{ name: filer, kind: nas, mac: "a8:a1:59:00:00:05", boot_seconds: 60 }]
+machines: [{ name: filer, mac: "a8:a1:59:00:00:05", boot_seconds: 60 }]
 storages:
   - { name: nas, shared: true, kind: nfs, content: "images,rootdir,backup" }
   - { name: films, shared: true, kind: nfs, served_by: filer, hosts: [host1] }

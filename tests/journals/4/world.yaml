@@ -21,7 +21,7 @@ hosts:
   - { name: host16, mac: "a8:a1:59:00:00:16", boot_seconds: 60, plug: true }
   - { name: host17, mac: "a8:a1:59:00:00:19", boot_seconds: 60 }
 machines:
-  - { name: filer, kind: nas, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
+  - { name: filer, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
 storages:
   - { name: nas, shared: true, kind: nfs }
   - { name: attic, kind: pbs, content: backup, shared: true, served_by: host12 }

@@ -24,7 +24,7 @@ hosts:
   - { name: host19, mac: "a8:a1:59:00:00:21", boot_seconds: 60 }
   - { name: host20, mac: "a8:a1:59:00:00:99", boot_seconds: 60, state: off }
 machines:
-  - { name: filer, kind: nas, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
+  - { name: filer, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
 storages:
   - { name: nas, shared: true, kind: nfs }
   - { name: attic, kind: pbs, content: backup, shared: true, served_by: host12 }

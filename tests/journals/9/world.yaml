@@ -26,7 +26,7 @@ hosts:
   - { name: host21, mac: "a8:a1:59:00:00:23", boot_seconds: 60, state: off }
   - { name: host22, mac: "a8:a1:59:00:00:24", boot_seconds: 40 }
 machines:
-  - { name: filer, kind: nas, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
+  - { name: filer, mac: "a8:a1:59:00:00:17", boot_seconds: 60 }
 storages:
   - { name: nas, shared: true, kind: nfs }
   - { name: attic, kind: pbs, content: backup, shared: true, served_by: host12 }

@@ -1,7 +1,7 @@
 # spot leaves a machine on that a person switched on. So it announces no power-off, and sends no warning, day after day.
 home: reference
 hosts: [{ name: host2, state: off }]
-machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:0a" }]
+machines: [{ name: studio, state: off, mac: "a8:a1:59:00:00:0a" }]
 policy:
   timezone: Europe/Berlin
   hosts:

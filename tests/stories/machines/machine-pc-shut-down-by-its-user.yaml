@@ -1,7 +1,7 @@
 # The PC falls silent for a moment, which ends nothing. Then its user shuts it down within its window, and it stays off until the next one.
 home: reference
 hosts: [{ name: host2, state: off }]
-machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:09" }]
+machines: [{ name: studio, state: off, mac: "a8:a1:59:00:00:09" }]
 policy:
   timezone: Europe/Berlin
   hosts:

@@ -1,7 +1,7 @@
 # Nothing tells whether somebody sits at the PC. What spot woke goes off with its lease; what a person switched on stays on until they say so.
 home: reference
 hosts: [{ name: host2, state: off }]
-machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:09" }]
+machines: [{ name: studio, state: off, mac: "a8:a1:59:00:00:09" }]
 policy:
   timezone: Europe/Berlin
   hosts:

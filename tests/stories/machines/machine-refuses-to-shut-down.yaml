@@ -1,7 +1,7 @@
 # The PC answers the request to shut down with 403. The owner is told why at once.
 home: reference
 hosts: [{ name: host2, state: off }]
-machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:09", refuses_shutdown: true }]
+machines: [{ name: studio, state: off, mac: "a8:a1:59:00:00:09", refuses_shutdown: true }]
 policy:
   timezone: Europe/Berlin
   hosts:

@@ -18,7 +18,7 @@ policy:
 begins: Mon 07:30
 events:
   - { at: "Mon 07:40", freeze: host2, by: anna }
-  - { at: "Mon 10:00", thaw: host2, by: anna }
+  - { at: "Mon 10:00", unfreeze: host2, by: anna }
 ends: Mon 12:00
 expect:
   - { from: "Mon 07:30", until: "Mon 09:59", off: [host2] }

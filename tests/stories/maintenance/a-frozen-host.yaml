@@ -17,7 +17,7 @@ policy:
 begins: Mon 07:30
 events:
   - { at: "Mon 17:00", freeze: host2, by: anna }
-  - { at: "Mon 20:00", thaw: host2, by: anna }
+  - { at: "Mon 20:00", unfreeze: host2, by: anna }
 ends: Mon 22:30
 expect:
   - { from: "Mon 17:00", until: "Mon 19:59", on: [host2], running: { 101: host2, 102: host2 } }

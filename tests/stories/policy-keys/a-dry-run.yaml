@@ -1,4 +1,4 @@
-# A new installation only reports what it would do (`mode: rehearse`).
+# A new installation only reports what it would do (`mode: dry-run`).
 # host2's window opens. host2 is not woken, and no guest moves.
 # At noon anna requests host2 herself and confirms it. spot wakes it.
 home: reference
@@ -15,7 +15,7 @@ policy:
     - { match: { any: true }, prefer: [host2, host1], restart: true }
   policies:
     - { name: office, hosts: [host2], run: [{ from: "0 8 * * Mon-Fri", for: 10h }] }
-settings: { mode: rehearse }
+settings: { mode: dry-run }
 begins: Mon 07:30
 events:
   - { at: "Mon 12:00", up: host2, for: 1h, by: anna, yes: true }

@@ -14,7 +14,7 @@ policy:
 begins: Mon 08:00
 events:
   - { at: "Mon 08:10", ethtool: { host: host2, wol: armed } }
-  - { at: "Mon 08:15", prove: host2, by: anna, yes: true }
+  - { at: "Mon 08:15", test-wake: host2, by: anna, yes: true }
   - { at: "Mon 09:40", ethtool: { host: host2, wol: armed, for_good: true } }
 ends: Mon 11:10
 expect:

@@ -15,7 +15,7 @@ policy:
     - { name: day, hosts: [host2, host3], run: [{ from: "08:00", to: "09:00" }] }
 begins: Mon 08:00
 events:
-  - { at: "Mon 08:15", prove: host2, by: anna, yes: true }
+  - { at: "Mon 08:15", test-wake: host2, by: anna, yes: true }
 ends: Mon 09:30
 expect:
   - { at: "Mon 08:50", on: [host2, host3] }

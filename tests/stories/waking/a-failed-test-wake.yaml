@@ -16,7 +16,7 @@ begins: Mon 07:30
 events:
   - { at: "Mon 11:00", lose_packets: { host: host2, packets: 100000 } }
   - { at: "Mon 11:00", comes_back: host2 }
-  - { at: "Mon 12:00", prove: host2, by: anna, yes: true }
+  - { at: "Mon 12:00", test-wake: host2, by: anna, yes: true }
 ends: Tue 07:00
 expect:
   - { at: "Mon 13:00", on: [host2] }

@@ -15,7 +15,7 @@ policy:
     - { name: office, hosts: [host2], run: [{ from: "0 8 * * Mon-Fri", for: 10h }] }
 begins: Mon 07:30
 events:
-  - { at: "Mon 20:00", prove: host2, by: anna, yes: true }
+  - { at: "Mon 20:00", test-wake: host2, by: anna, yes: true }
 ends: Tue 09:30
 expect:
   - { from: "Mon 08:15", until: "Mon 19:59", on: [host2] }
