@@ -42,7 +42,9 @@ fn missing(seconds: i64, state: &str) -> Status {
     let mut status = well(seconds);
     let host = json!({
         "name": "host3", "node": null, "tier": null, "state": state, "desired": null, "since": null,
-        "reasons": [], "holds": [], "lease": null, "guests": [], "frozen": false,
+        "reasons": [], "holds": [], "guests": [], "frozen": false,
+        "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "emptying": false, "proving": false, "proven": false, "answering": null, "ready": null,
         "wake": null, "ahead": null
     });
@@ -768,7 +770,7 @@ fn only_hosts_that_are_being_woken_are_reported_as_waking() {
     let rescued = |wake: Value| {
         let mut status = missing(0, "resting");
         let why = "the cluster has too few votes";
-        let reason = json!({ "code": "rescue", "sentence": why, "until": null });
+        let reason = json!({ "code": "rescue", "sentence": why, "remedy": "", "until": null });
         status.hosts[0].reasons = vec![serde_json::from_value(reason).unwrap()];
         status.hosts[0].wake = serde_json::from_value(wake).unwrap();
         spot_service::alerts::states(&status).len()
@@ -776,7 +778,7 @@ fn only_hosts_that_are_being_woken_are_reported_as_waking() {
 
     assert_eq!(rescued(Value::Null), 0, "frozen, or without an address");
     let calls = json!({
-        "since": at(0), "volleys": 1, "last_volley": null, "until": null, "usual_seconds": null
+        "since": at(0), "volleys": 1, "failed_rounds": 0, "last_volley": null, "until": null, "usual_seconds": null
     });
     assert_eq!(rescued(calls), 1);
 }
@@ -803,7 +805,8 @@ fn told_of(story: impl IntoIterator<Item = Status>) -> Vec<String> {
 /// A host that `spot` may power off, with one reason from the start until `until`.
 fn on_for(minute: i64, code: &str, until: Timestamp) -> Status {
     let mut status = missing(60 * minute, "awake");
-    let reason = json!({ "code": code, "sentence": "why", "since": at(0), "until": until });
+    let reason =
+        json!({ "code": code, "sentence": "why", "since": at(0), "remedy": "", "until": until });
     let host = &mut status.hosts[0];
     host.reasons = vec![serde_json::from_value(reason).unwrap()];
     host.tier = Some(spot_model::Tier::High);
@@ -841,7 +844,7 @@ fn no_power_off_is_announced_that_will_not_happen() {
     assert_eq!(sent(|status| status.mode = spot_messages::ModeCode::DryRun), 0);
 
     let found_later = |status: &mut Status| {
-        let pool = json!({ "code": "pool", "sentence": "why", "until": null });
+        let pool = json!({ "code": "pool", "sentence": "why", "remedy": "", "until": null });
         if status.at > at(0) {
             status.hosts[0].reasons.push(serde_json::from_value(pool).unwrap());
         }
@@ -870,7 +873,7 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
 fn a_running_host_is_offered_one_hour_from_the_limit_of_its_guests_unless_it_stays_on() {
     for (reason, expected) in [("at_work", vec![Some(at(1_800))]), ("votes", vec![])] {
         let mut status = Status { mode: ModeCode::Act, ..managed(0, "awake", &[]) };
-        let reason = json!({ "code": reason, "sentence": "", "until": null });
+        let reason = json!({ "code": reason, "sentence": "", "remedy": "", "until": null });
         status.hosts[0].reasons.push(serde_json::from_value(reason).unwrap());
         for vmid in [200, 201] {
             let guest = json!({
