@@ -4,8 +4,11 @@
 #   scrape_configs:
 #     - job_name: spot
 #       static_configs: [{ targets: ["host1:8010"] }]
-#       # Only if the page is private:
-#       # authorization: { credentials_file: /etc/prometheus/spot-password }
+#       authorization: { credentials_file: /etc/prometheus/spot-token }
+#
+# That file has an API token of spot.yaml, for which reading is enough:
+#
+#   page: { tokens: { prometheus: { file: prometheus-token, read_only: true } } }
 #
 # The notices of spot itself (`notices:` in spot.yaml) need no Prometheus; the first two rules here cover
 # what it cannot report itself.

@@ -134,21 +134,21 @@ clock: check
 # The web page: the state of the cluster with its reasons, the coming windows and the history. Without this key
 # there is none. It uses plain HTTP: outside this machine or a network that you trust, put a proxy with
 # TLS in front of it (Caddy, nginx, Traefik), which must pass on the `Host` header.
-# Without a password it is read-only; users with the password can also switch hosts on and
-# off, drain, release, freeze and unfreeze them. The password is in a file (chmod 600, and chown to
+# It shows nothing without a login. Users with the password can see the cluster, switch hosts on and
+# off, and drain, release, freeze and unfreeze them. The password is in a file (chmod 600, and chown to
 # the service's user, `spot`), in the environment or in a credential, like the token's secret.
 # page:
 #   listen: "127.0.0.1:8010"
-#   # password: { file: page-password }
+#   password: { file: page-password }
 #   # url: https://spot.example.org   # where browsers reach it; for "Start anyway" at a closed door
 #   # Host names under which browsers open it. Addresses, names without a dot, and names that end in .local,
 #   # .lan, .home, .home.arpa, .internal or .localhost are always accepted; any other
-#   # name is refused, because otherwise a foreign web site could read the page through its visitors' browsers. So
-#   # Prometheus should use an address or one of these names for `/metrics`; otherwise it must send the password as
-#   # bearer token.
+#   # name is refused, because otherwise a foreign web site could read the page through its visitors' browsers.
+#   # A monitor that sends the password or an API token as its bearer token may use any name.
 #   # names: [spot.example.org]
-#   # Shows nothing before the login (the metrics then need the password as bearer token).
-#   # private: true
+#   # Lets everybody who reaches it read the pages, `/summary` and `/metrics`, including the bookings
+#   # that show when nobody is at home. Otherwise monitors need the password or an API token for more than `/ok`.
+#   # private: false
 #   # The address of a proxy in front of it (or a list), whose `X-Forwarded-For` is trusted. Otherwise
 #   # all its visitors count as one client, and wrong passwords or many requests of one delay the others.
 #   # proxies: 127.0.0.1

@@ -6,8 +6,8 @@
 //!
 //! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
-//! page through its visitors (DNS rebinding). Every action needs the owner's password,
-//! a token of the API, or the key in the link of a notification.
+//! page through its visitors (DNS rebinding). Every action needs the owner's password, a token of
+//! the API, or the key in the link of a notification. So does reading, unless `private` is off.
 
 mod actions;
 mod another_hour;
@@ -113,7 +113,7 @@ pub struct ServiceFeed {
 /// The page's settings.
 #[derive(Clone, Debug)]
 pub struct WebSettings {
-    /// Without a password the page is read-only.
+    /// Without a password nobody can log in.
     pub password: Option<Secret>,
     /// Host names under which the page may be called, beside addresses and names without a dot.
     pub names: Vec<String>,
@@ -165,14 +165,17 @@ struct WebState {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PeerAddress(pub IpAddr);
 
-/// The headers of a client that may read. Scripts have no session: if the page is private, they
-/// send the password or an API token with every request.
-struct ReadAccess(HeaderMap);
+/// A monitor, which may have sent no credentials. Scripts have no session: if the page is private,
+/// they send the password or an API token with every request. A wrong one is refused.
+struct Monitor {
+    headers: HeaderMap,
+    may_read: bool,
+}
 
-impl FromRequestParts<Web> for ReadAccess {
+impl FromRequestParts<Web> for Monitor {
     type Rejection = Response;
 
-    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<Monitor, Response> {
         let from = parts.extensions.get::<PeerAddress>();
         let checked = match from {
             _ if web.may_read(&parts.headers) => BearerCheck::Accepted,
@@ -180,17 +183,34 @@ impl FromRequestParts<Web> for ReadAccess {
             None => BearerCheck::Missing,
         };
 
+        let headers = parts.headers.clone();
         match checked {
-            BearerCheck::Accepted => Ok(ReadAccess(parts.headers.clone())),
-            BearerCheck::Missing => Err(auth::unauthorised(
-                "the web UI is private: give its password or an API token as the bearer token\n",
-            )),
+            BearerCheck::Accepted => Ok(Monitor { headers, may_read: true }),
+            BearerCheck::Missing => Ok(Monitor { headers, may_read: false }),
             BearerCheck::Wrong => Err(auth::unauthorised(
                 "the web UI is private, and this bearer token is neither its password nor an API \
                  token\n",
             )),
             BearerCheck::LockedOut(from, wait) => Err(locked_out(from, wait)),
         }
+    }
+}
+
+/// The headers of a [`Monitor`] that may read.
+struct ReadAccess(HeaderMap);
+
+impl FromRequestParts<Web> for ReadAccess {
+    type Rejection = Response;
+
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
+        let monitor = Monitor::from_request_parts(parts, web).await?;
+        if !monitor.may_read {
+            return Err(auth::unauthorised(
+                "the web UI is private: send its password or an API token in the header \
+                 `Authorization: Bearer TOKEN`\n",
+            ));
+        }
+        Ok(ReadAccess(monitor.headers))
     }
 }
 
@@ -384,8 +404,8 @@ impl Web {
 
     /// A layer applies only to the routes that were added before it.
     fn router(&self) -> Router {
-        // Policy pushes and metrics have their own authentication, so they also work if the page is
-        // read-only.
+        // Policy pushes and metrics have their own authentication, so they also work if the page has
+        // no password.
         let push_limit = DefaultBodyLimit::max(hooks::PUSH_BYTES);
         Router::new()
             .route("/", get(overview::page))

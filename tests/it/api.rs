@@ -75,13 +75,25 @@ fn every_route_is_described_and_answers_as_described() {
     }
 
     assert_eq!(api.commands(), 0, "previews change nothing");
-    // The page is private; monitors have its password or a token.
-    for path in ["/metrics", "/ok", "/ok/host3", "/summary"] {
-        assert_eq!(
-            [PASSWORD, READER, ""].map(|secret| api.get(path, secret).status),
-            [200, 200, 401]
-        );
+}
+
+#[test]
+fn by_default_a_monitor_without_a_token_learns_only_the_status_of_ok() {
+    let api = Client::start();
+
+    for (path, without_token) in
+        [("/metrics", 401), ("/summary", 401), ("/ok", 200), ("/ok/host3", 200)]
+    {
+        for secret in [PASSWORD, READER] {
+            let answer = api.get(path, secret);
+            assert!(answer.status == 200 && answer.body.contains("host3"), "{}", answer.body);
+        }
+
+        let answer = api.get(path, "");
+        assert_eq!(answer.status, without_token, "{path}");
+        assert!(!answer.body.contains("host"), "{path}: {}", answer.body);
     }
+    assert_eq!(api.get("/", "").status, 401);
 }
 
 #[test]

@@ -492,9 +492,6 @@ fn an_update_keeps_the_focus_and_the_selected_text() {
 #[ignore = "needs chromium; tests/run installs it"]
 fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
     play(async |home, browser| {
-        drop(home.running.take());
-        home.configure(|config| config.replace("page: {", "page: { private: true,"));
-        home.serve("2026-11-23T07:30:00Z");
         browser.log_in(home).await;
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
 

@@ -78,7 +78,8 @@ fn in_mode(mode: &str, doors: &str) -> Home {
     let mut home = Home::at_speed(WORLD, POLICY, SPEED).with_env("DOOR_TOKEN", TOKEN);
     let address = home.web_address();
     home.add_config(&format!(
-        "page: {{ listen: '{address}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}\n"
+        "page: {{ listen: '{address}', private: false, password: {{ env: DOOR_TOKEN }} }}\n\
+         doors: {{ {doors} }}\n"
     ));
     home.configure(|config| config.replace("mode: act", &format!("mode: {mode}")));
     home.serve(START);

@@ -80,7 +80,7 @@ fn page(address: &str, path: &str) -> String {
 fn names_are_escaped_in_terminal_page_log_and_metrics() {
     let mut home = Home::of(&WORLD.replace("EVIL", EVIL).replace("WORDS", WORDS), POLICY);
     let address = home.web_address().to_string();
-    home.add_config(&format!("page: {{ listen: '{address}' }}\n"));
+    home.add_config(&format!("page: {{ listen: '{address}', private: false }}\n"));
     let mut service = Running::start(&mut home.service_command(START));
     service.says("host2 answered: no");
 

@@ -11,8 +11,12 @@ const SERVER: &str = "127.0.0.1:9090";
 const CONFIG: &str = "
 global: { scrape_interval: 1s, evaluation_interval: 1s }
 rule_files: [rules.yaml]
-scrape_configs: [{ job_name: spot, static_configs: [{ targets: ['127.0.0.1:8010'] }] }]
+scrape_configs:
+  - job_name: spot
+    static_configs: [{ targets: ['127.0.0.1:8010'] }]
+    authorization: { credentials_file: spot-token }
 ";
+const TOKEN: &str = "0123456789abcdef-of-prometheus";
 /// These have a series only after something that does not happen here.
 const WITHOUT_DATA: [&str; 1] = ["spot_refusals_total"];
 
@@ -20,8 +24,13 @@ const WITHOUT_DATA: [&str; 1] = ["spot_refusals_total"];
 #[ignore = "needs Prometheus; tests/run neighbours installs it"]
 fn prometheus_alerts_on_a_failed_wake_and_answers_every_query_of_the_dashboard() {
     let mut lab = Homelab::new();
+    lab.home = lab.home.with_env("PROMETHEUS_TOKEN", TOKEN);
     lab.home.add_config(
-        "page: { listen: '127.0.0.1:8010' }\nprice: { per_kwh: 0.32, currency: EUR }\n",
+        "page:
+  listen: '127.0.0.1:8010'
+  tokens: { prometheus: { env: PROMETHEUS_TOKEN, read_only: true } }
+price: { per_kwh: 0.32, currency: EUR }
+",
     );
     let _service = lab.service();
     let rules = manual::read("deploy/prometheus-rules.yaml");
@@ -80,6 +89,7 @@ fn the_query_of_the_recipe_counts_jobs_while_one_of_its_series_is_absent() {
 fn start_prometheus(lab: &Homelab, rules: &str) -> Server {
     lab.home.write("prometheus.yaml", CONFIG);
     lab.home.write("rules.yaml", rules);
+    lab.home.write("spot-token", TOKEN);
 
     let mut command = lab.home.program("prometheus");
     command.args(["--config.file=prometheus.yaml", "--storage.tsdb.path=prometheus"]);

@@ -316,8 +316,8 @@ pub const PAGE: Section = Section {
     about: "The web UI uses plain HTTP. Outside a network that you trust, put a proxy with TLS in front of it.",
     keys: &[
         key("listen", ADDRESS, REQUIRED, "Where it listens, such as `127.0.0.1:8010`."),
-        key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the web UI is read-only."),
-        key("private", Flag, "`false`", "With `true`, visitors must log in before the web UI shows anything."),
+        key("password", SECRET, "", "The password for the login; at least 8 characters. Without one nobody can log in."),
+        key("private", Flag, "`true`", "With `false`, everybody who reaches the web UI can read it, `/summary` and `/metrics`. The buttons always need a login."),
         key("url", Text("URL"), "", "The URL at which browsers reach the web UI, which spot needs for links to it. With this key, notifications have a link that keeps a host on for another hour."),
         key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers may open the web UI. IP addresses and local names are always accepted."),
         key("proxies", OneOrMore(&Text("address")), "", "Reverse proxies whose `X-Forwarded-For` is trusted."),

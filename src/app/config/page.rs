@@ -11,7 +11,7 @@ use spot_remote::web::ApiToken;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PageConfig {
     pub listen: SocketAddr,
-    /// Required for every action; without a password the page is read-only.
+    /// Without a password nobody can log in.
     pub password: Option<Secret>,
     /// The names that browsers may use for it, in addition to addresses and names without a dot.
     pub names: Vec<String>,

@@ -55,7 +55,7 @@ impl ConfigEdit {
         Ok(ConfigEdit {
             listen: Some(listen),
             url: if has_custom_url { None } else { Some(default_url(listen)?) },
-            new_password: page.is_none(),
+            new_password: page.is_none_or(|page| page.private && page.password.is_none()),
             ..ConfigEdit::default()
         })
     }
@@ -81,15 +81,12 @@ impl ConfigEdit {
                 "spot no longer acts by itself, so hosts that are off stay off.".to_owned()
             }
         });
-        let listen = self.listen.map(|address| {
-            format!("The web UI listens at {address}. Everybody who reaches it can read it.")
-        });
+        let listen = self.listen.map(|address| format!("The web UI listens at {address}."));
         let url = match &self.url {
             Some(url) if listen.is_none() => Some(format!("Links to the web UI lead to {url}.")),
             Some(_) | None => None,
         };
-        let password =
-            self.new_password.then(|| "The buttons of the web UI get a new password.".to_owned());
+        let password = self.new_password.then(|| "The web UI gets a new password.".to_owned());
         let channel = self.channel.as_ref().map(|channel| match channel {
             NewChannel::Ntfy(_) => {
                 "Notifications go to your ntfy topic, including those before a host goes to sleep."

@@ -147,12 +147,7 @@ async fn confirm(
 
 /// The answer to a user who is not logged in.
 pub(super) fn not_logged_in(web: &Web) -> Response {
-    match web.state.settings.password {
-        Some(_) => {
-            login::login_required(Some("Log in to start guests, and to turn hosts on and off."))
-        }
-        None => login::read_only(),
-    }
+    login::login_required(web, Some("Log in to start guests, and to turn hosts on and off."))
 }
 
 /// Asks the service for the effects of a command. If it lacks the configuration of a guest for

@@ -34,7 +34,7 @@ pub(super) async fn page(
     RawQuery(query): RawQuery,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(None);
+        return login::login_required(&web, None);
     }
 
     let ctx = PageContext::new(&web, &headers);

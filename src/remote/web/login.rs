@@ -28,7 +28,7 @@ struct LoginForm {
 
 async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
     match (&web.state.settings.password, web.session(&headers)) {
-        (None, _) => read_only(),
+        (None, _) => no_password(&web),
         (Some(_), Some(_)) => Redirect::to("/").into_response(),
         (Some(_), None) => form(None, "", ""),
     }
@@ -40,7 +40,7 @@ async fn log_in(
     headers: HeaderMap,
     Form(given): Form<LoginForm>,
 ) -> Response {
-    let Some(password) = &web.state.settings.password else { return read_only() };
+    let Some(password) = &web.state.settings.password else { return no_password(&web) };
     if !auth::is_same_origin(&headers) {
         return invalid_form();
     }
@@ -150,16 +150,34 @@ fn form(why: Option<&str>, to: &str, name: &str) -> Response {
 }
 
 /// The login form in place of a page that requires it.
-pub(super) fn login_required(why: Option<&str>) -> Response {
-    auth::unauthorised(form(why, "", ""))
+pub(super) fn login_required(web: &Web, why: Option<&str>) -> Response {
+    match web.state.settings.password {
+        Some(_) => auth::unauthorised(form(why, "", "")),
+        None => no_password(web),
+    }
 }
 
-/// Without a password the page is read-only.
-pub(super) fn read_only() -> Response {
-    let sentence = "The web UI is read-only, because it has no password.";
-    let remedy = "To turn hosts on and off here, set `page: { password: { file: page-password } }` \
-                  in spot.yaml and reload spot.";
-    page::refusal(StatusCode::FORBIDDEN, sentence, remedy)
+/// Says how to set a password, without which nobody can log in.
+fn no_password(web: &Web) -> Response {
+    let body = html! {
+        section.card {
+            h1 { "The web UI has no password yet." }
+            p { "Run " code { "spot setup --new-password" } " as root to get one." }
+            p {
+                "Or choose your own: save it in a file, add " code { "password: { file: FILE }" }
+                " under " code { "page" } " in spot.yaml, and run " code { "spot reload" } "."
+            }
+            @if web.state.settings.private {
+                p.small {
+                    "With " code { "private: false" } " under " code { "page" }
+                    ", everybody who reaches the web UI can read it without a login."
+                }
+            } @else {
+                p { a.button href="/" { "Go to the overview" } }
+            }
+        }
+    };
+    (StatusCode::FORBIDDEN, page::bare_page("spot", &body)).into_response()
 }
 
 pub(super) fn invalid_form() -> Response {

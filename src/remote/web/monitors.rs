@@ -2,6 +2,7 @@
 //! tell a host that is off on purpose from a lost one.
 //!
 //! They say how things stand now. A monitor has delays of its own, so none is added here.
+//! A monitor that may not read gets the status code of `/ok`, but no sentence.
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
@@ -20,7 +21,7 @@ use tokio::time::Instant;
 
 use super::headline::NextChange;
 use super::page::PageContext;
-use super::{ReadAccess, Web, headline, real_time};
+use super::{Monitor, ReadAccess, Web, headline, real_time};
 
 /// A status of this age says nothing about the present: an idle service has ten turns in that time.
 const STALE_AFTER: Duration = Duration::from_secs(300);
@@ -89,39 +90,46 @@ fn faults(status: &Status) -> impl Iterator<Item = &Problem> {
     status.problems.iter().filter(|problem| problem.fault)
 }
 
-/// 200 with one line.
-fn healthy(ctx: &PageContext<'_>, sentence: &str) -> Response {
-    format!("{}\n", ctx.localise(sentence)).into_response()
+/// A response with one line for each of the `sentences`, if the monitor may read them.
+fn respond(
+    ctx: &PageContext<'_>,
+    monitor: &Monitor,
+    status: StatusCode,
+    sentences: &[String],
+) -> Response {
+    let shown = if monitor.may_read { sentences } else { &[] };
+    let lines: String = shown.iter().map(|sentence| ctx.localise(sentence) + "\n").collect();
+    (status, lines).into_response()
 }
 
-/// 503 with a line for each fault.
-fn unhealthy(ctx: &PageContext<'_>, faults: &[String]) -> Response {
-    let lines: String = faults.iter().map(|fault| ctx.localise(fault) + "\n").collect();
-    (StatusCode::SERVICE_UNAVAILABLE, lines).into_response()
-}
-
-async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
-    let ctx = PageContext::new(&web, &headers);
+async fn all(State(web): State<Web>, monitor: Monitor) -> Response {
+    let ctx = PageContext::new(&web, &monitor.headers);
     let faults = web.state.health.all_faults(ctx.status());
 
     if faults.is_empty() {
-        healthy(&ctx, &headline::state_sentence(ctx.status()))
+        respond(&ctx, &monitor, StatusCode::OK, &[headline::state_sentence(ctx.status())])
     } else {
-        unhealthy(&ctx, &faults)
+        respond(&ctx, &monitor, StatusCode::SERVICE_UNAVAILABLE, &faults)
     }
 }
 
 async fn host_or_guest(
     State(web): State<Web>,
-    ReadAccess(headers): ReadAccess,
+    monitor: Monitor,
     Path(name): Path<String>,
 ) -> Response {
-    let ctx = PageContext::new(&web, &headers);
+    let ctx = PageContext::new(&web, &monitor.headers);
     let why_unknown = web.state.health.why_state_is_unknown(ctx.status());
 
     let sentence = match monitor_answer(&name, &ctx.published, why_unknown) {
-        MonitorAnswer::Faults(faults) => return unhealthy(&ctx, &faults),
-        MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
+        MonitorAnswer::Faults(faults) => {
+            return respond(&ctx, &monitor, StatusCode::SERVICE_UNAVAILABLE, &faults);
+        }
+        MonitorAnswer::NoSuchName => {
+            let known = list(ctx.status().hosts.iter().map(|host| &host.name));
+            let sentence = format!("no host or guest is named {name}; the hosts are {known}");
+            return respond(&ctx, &monitor, StatusCode::NOT_FOUND, &[sentence]);
+        }
         MonitorAnswer::HostIsFine(host) => {
             let why = host.why().map(|reason| format!(": {}", reason.sentence));
             format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
@@ -137,14 +145,7 @@ async fn host_or_guest(
         }
     };
 
-    healthy(&ctx, &sentence)
-}
-
-fn no_such_name(ctx: &PageContext<'_>, name: &str) -> Response {
-    let known = list(ctx.status().hosts.iter().map(|host| &host.name));
-    let sentence =
-        ctx.localise(&format!("no host or guest is named {name}; the hosts are {known}"));
-    (StatusCode::NOT_FOUND, sentence + "\n").into_response()
+    respond(&ctx, &monitor, StatusCode::OK, &[sentence])
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.

@@ -557,6 +557,39 @@ fn a_private_page_shows_nothing_before_the_login() {
 }
 
 #[test]
+fn a_private_page_without_a_password_says_how_to_set_one() {
+    inside(async {
+        let fixture = fixture("host1", false, true);
+        for path in ["/", "/host/host1", "/week", "/history", "/login", "/ask/down/host1"] {
+            let Answer { status, body, .. } = fixture.get(path, "").await;
+            assert_eq!(status, 403, "{path}");
+            assert!(body.contains("spot setup --new-password"), "{path}: {body}");
+            assert!(!body.contains("host1") && !body.contains("<form"), "{path}: {body}");
+        }
+    });
+}
+
+#[test]
+fn without_a_login_ok_has_its_status_but_no_sentence() {
+    inside(async {
+        let fixture = fixture("host1", true, true);
+        let bearer = format!("\nAuthorization: Bearer {PASSWORD}");
+        let mut lost = (*published("host1")).clone();
+        lost.status.hosts[0].state = spot_messages::StateCode::Lost;
+        fixture.publications.send_replace(Arc::new(lost));
+
+        for (path, status) in [("/ok", 503), ("/ok/host1", 503), ("/ok/host9", 404)] {
+            let stranger = fixture.get(path, "").await;
+            assert_eq!((stranger.status, stranger.body.as_str()), (status, ""), "{path}");
+
+            let owner = fixture.get(path, &bearer).await;
+            assert!(owner.status == status && owner.body.contains("host1"), "{}", owner.body);
+        }
+        assert_eq!(fixture.get("/ok", "\nAuthorization: Bearer old").await.status, 401);
+    });
+}
+
+#[test]
 fn an_unknown_host_name_shows_only_how_to_allow_it() {
     inside(async {
         let fixture = fixture("host1", false, false);

@@ -21,7 +21,7 @@ const SHOWN_WATT_HOURS: u64 = 50;
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(None);
+        return login::login_required(&web, None);
     }
 
     let ctx = PageContext::new(&web, &headers);

@@ -72,7 +72,7 @@ impl Client {
             .with_env("OF_READER", READER);
         let address = home.web_address();
         home.add_config(&format!(
-            "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  private: true\n  \
+            "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  \
              tokens:\n    anna: {{ env: OF_ANNA }}\n    ci: {{ env: OF_CI }}\n    \
              dashboard: {{ env: OF_READER, read_only: true }}\n"
         ));

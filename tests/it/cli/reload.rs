@@ -57,7 +57,7 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
             .iter()
             .map(|at| format!("  d{}: {{ host: host1, listen: '{at}', to: '{to}' }}\n", at.port()))
             .collect();
-        let page = format!("{{ listen: '{page}', private: true, password: {{ file: password }} }}");
+        let page = format!("{{ listen: '{page}', password: {{ file: password }} }}");
         home.configure(|config| format!("{config}page: {page}\ndoors:\n{doors}"));
     };
 
@@ -98,13 +98,13 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
 fn a_route_with_a_parameter_works_on_a_connection_from_before_a_reload() {
     let home = Home::new();
     let page = free_address();
-    home.configure(|config| format!("{config}page: {{ listen: '{page}' }}\n"));
+    home.configure(|config| format!("{config}page: {{ listen: '{page}', private: false }}\n"));
     let mut service = home.service();
     let browser = connect(page);
     assert_eq!(status_line(&browser, "/host/host2", "none"), "HTTP/1.1 200 OK");
 
     home.configure(|config| {
-        format!("{config}page: {{ listen: '{page}', url: 'http://{page}' }}\n")
+        format!("{config}page: {{ listen: '{page}', private: false, url: 'http://{page}' }}\n")
     });
     service.signal("HUP");
     service.says(&format!("{RELOADED}; it changes: page"));
@@ -117,7 +117,7 @@ fn a_reload_to_an_address_that_is_taken_is_refused_and_the_old_one_stays() {
     let home = Home::new();
     let page = free_address();
     let (_other_program, taken) = listener();
-    let working = format!("page: {{ listen: '{page}' }}\n");
+    let working = format!("page: {{ listen: '{page}', private: false }}\n");
     home.configure(|config| format!("{config}{working}"));
     let _service = home.service();
 

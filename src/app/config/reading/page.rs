@@ -1,4 +1,4 @@
-//! The key `page`: the address of the web page, and who may do more than read.
+//! The key `page`: the address of the web page, and who may use it.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -21,17 +21,7 @@ impl ConfigReader<'_> {
         };
         let password = entries.get("password").map(|at| self.page_password(at));
         let names = entries.get("names").map_or(Some(Vec::new()), |at| self.names(at));
-        let private = entries.get("private").map_or(Some(false), |at| {
-            let private = self.read.yes_or_no(at)?;
-            if private && !entries.contains_key("password") {
-                return self.fault(
-                    at,
-                    "`page.private` requires a login, but there is no `page.password` to log in \
-                     with",
-                );
-            }
-            Some(private)
-        });
+        let private = entries.get("private").map_or(Some(true), |at| self.read.yes_or_no(at));
         let proxies = entries.get("proxies").map_or(Some(Vec::new()), |at| self.proxies(at));
         let url = entries.get("url").map(|at| {
             let help = "write where browsers reach the web UI, such as https://spot.example.org";

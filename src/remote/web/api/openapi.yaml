@@ -261,10 +261,11 @@ paths:
     get:
       tags: [monitors]
       summary: Whether everything is as it should be. A host that is off on purpose is not a problem.
+      description: &no-sentence Without a bearer token the body is empty, unless `page.private` is false.
       security: &monitor [{}, { password: [] }, { token: [] }]
       responses:
         "200": { description: Nothing is wrong., content: &text { text/plain: {} } }
-        "401": &private { description: "The page is private, and the bearer is missing or wrong.", content: *text }
+        "401": &wrong-bearer { description: The bearer token is wrong., content: *text }
         "421": &foreign { description: "The request names a host that is not in `page.names`.", content: &html { text/html: {} } }
         "429": &locked
           description: This address gave too many wrong passwords. API tokens are never locked out.
@@ -275,11 +276,12 @@ paths:
     get:
       tags: [monitors]
       summary: Whether one host is as it should be. A guest's VMID or name works here too.
+      description: *no-sentence
       security: *monitor
       parameters: [*host]
       responses:
         "200": { description: "Its state, and the reason.", content: *text }
-        "401": *private
+        "401": *wrong-bearer
         "404": { description: There is no such host or guest. Some monitors count that as up., content: *text }
         "421": *foreign
         "429": *locked
@@ -293,7 +295,7 @@ paths:
         "200":
           description: The figures, and the state of each host as `host_NAME`.
           content: { application/json: { schema: { $ref: "#/components/schemas/Summary" } } }
-        "401": *private
+        "401": &private { description: "The bearer token is missing or wrong, and `page.private` is not false.", content: *text }
         "421": *foreign
         "429": *locked
   /metrics:
@@ -371,6 +373,7 @@ paths:
       responses: &shown
         "200": &page { description: The page., content: *html }
         "401": &login { description: The login form., content: *html }
+        "403": &no-password { description: "The web UI is private, and has no password yet.", content: *html }
         "421": *foreign
   /host/{name}:
     get:
@@ -381,6 +384,7 @@ paths:
       responses:
         "200": *page
         "401": *login
+        "403": *no-password
         "404": &nothing { description: There is no such host or action., content: *html }
   /week:
     get:
@@ -523,7 +527,7 @@ paths:
 components:
   securitySchemes:
     token: { type: http, scheme: bearer, description: A token of `page.tokens`. }
-    password: { type: http, scheme: bearer, description: "`page.password`; needed if the page is private." }
+    password: { type: http, scheme: bearer, description: "`page.password`, which monitors may send in place of an API token." }
     door: { type: http, scheme: bearer, description: The `token` of the door. }
     doorQuery: { type: apiKey, in: query, name: token, description: "The same, for clients that send no header." }
     session: { type: apiKey, in: cookie, name: spot_session, description: Set by the login. }
