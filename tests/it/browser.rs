@@ -67,10 +67,15 @@ policies:
 
 /// A home whose service runs with its web UI.
 fn served(world: &str, policy: &str) -> Home {
+    served_with(world, policy, "")
+}
+
+/// The same with further `keys` of `page`.
+fn served_with(world: &str, policy: &str, keys: &str) -> Home {
     let mut home = Home::at_speed(world, policy, SPEED).with_env("PAGE_PASSWORD", PASSWORD);
     let address = home.web_address();
     home.add_config(&format!(
-        "page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}\n"
+        "page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }}, {keys} }}\n"
     ));
     home.serve(START);
     home
@@ -116,6 +121,7 @@ impl Browser {
             "--hide-scrollbars",
             "--disable-quic",
             "--no-first-run",
+            "--lang=en-US",
             "--disable-background-networking",
             "--disable-component-update",
             "--disable-sync",
@@ -230,6 +236,17 @@ impl Browser {
         self.script(&format!("{set} = '{value}'; field.dispatchEvent(new Event('input'))")).await;
     }
 
+    /// Types into a field from its beginning. Dates are in the order of American English.
+    async fn type_into(&self, field: &str, keys: &str) {
+        self.script("document.activeElement.blur()").await;
+        let element = self.client.find(Locator::Id(field)).await.expect(field);
+        element.send_keys(keys).await.expect("typed");
+    }
+
+    async fn value_of(&self, field: &str) -> Value {
+        self.script(&format!("return document.getElementById('{field}').value")).await
+    }
+
     async fn log_in(&self, home: &Home) {
         self.goto(&home.url("/login")).await;
         self.fill_in_login(PASSWORD).await;
@@ -337,7 +354,8 @@ fn host(name: &str) -> String {
 fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
     browsed(async |browser| {
         // The boot must outlast the loading of two pages, also on a busy machine.
-        let home = &mut served(&WORLD.replace("boot_seconds: 30", "boot_seconds: 300"), POLICY);
+        let world = WORLD.replace("boot_seconds: 30", "boot_seconds: 300");
+        let home = &mut served_with(&world, POLICY, "private: false");
         let host3 = host("host3");
         browser.goto(&home.url("/")).await;
         let resting = format!("document.querySelector(\"{host3}\").dataset.state === 'resting'");
@@ -702,6 +720,27 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.open_dialog("#bookings a.button", "This cancels").await;
         browser.confirm_dialog().await;
         skipped(0).await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn a_typed_end_stays_while_the_start_is_typed() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.goto(&home.url("/week")).await;
+        browser.open_dialog("#all-off", "This books host2 and host3 to be off").await;
+
+        // The month comes first, so the start is 24 December for a moment.
+        browser.type_into("until", "1206").await;
+        browser.type_into("from", "1201").await;
+        assert_eq!(browser.value_of("from").await, "2026-12-01T00:00");
+        assert_eq!(browser.value_of("until").await, "2026-12-06T00:00");
+
+        browser.dialog_says("until Sun 6 Dec 00:00 (5 days)").await;
+        browser.confirm_dialog().await;
+        let status = home.json(&["status", "--json"]);
+        assert_eq!(status["bookings"][0]["until"], "2026-12-06T00:00:00Z");
     });
 }
 

@@ -105,6 +105,7 @@ pub(super) fn page(
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="hours" value=(given.hours);
+                input type="hidden" name="end_typed" value=(given.end_typed);
                 @if given.all { input type="hidden" name="all" value="true"; }
                 @if let Some(at) = given.begins { input type="hidden" name="begins" value=(at.to_string()); }
                 @if let Some(key) = &given.key { input type="hidden" name="key" value=(key); }

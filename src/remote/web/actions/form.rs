@@ -174,6 +174,9 @@ pub(super) struct ActionForm {
     /// The day of the end, if that was entered apart from its time.
     #[serde(default)]
     pub until_day: String,
+    /// The user has typed the end, so the script no longer moves it with the start.
+    #[serde(default)]
+    pub end_typed: bool,
     /// A booking to be off is for all hosts that may sleep.
     #[serde(default)]
     pub all: bool,

@@ -12,13 +12,13 @@
   // The fields are in the time zone of the policy, not the browser's, so they are read as UTC.
   const clockTime = (text) => Date.parse(`${text}Z`);
 
-  // Moves the end with the start. An end that the user has typed stays while it is the later one.
+  // Moves a proposed end with the start. An end that the user has typed never moves: a start that is
+  // being typed passes through values that nobody means.
   // The end of a booking is one field. Any other is a time with an optional `day`.
-  const letEndFollowStart = ({ from, until, until_day: day }) => {
+  const letEndFollowStart = ({ from, until, until_day: day, end_typed: isEndTyped }) => {
     if (!from || !until) return;
     let start = clockTime(from.value);
-    let isEndTyped = false;
-    for (const field of [until, day]) field?.addEventListener("input", () => { isEndTyped = true; });
+    for (const field of [until, day]) field?.addEventListener("input", () => { isEndTyped.value = "true"; });
 
     const end = () => {
       if (!day) return clockTime(until.value);
@@ -32,9 +32,8 @@
       // While a year is being typed, it is incomplete or lies in the first centuries.
       if (!(newStart > 0)) return;
       const length = end() - start;
-      const stays = isEndTyped && (day?.value === "" || newStart < end());
       start = newStart;
-      if (stays || !(length > 0)) return;
+      if (isEndTyped.value === "true" || !(length > 0)) return;
 
       const newEnd = new Date(newStart + length).toISOString().slice(0, "2026-01-31T23:00".length);
       const [newDay, newTime] = newEnd.split("T");
