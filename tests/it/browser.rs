@@ -252,6 +252,15 @@ impl Browser {
         self.fill_in_login(PASSWORD).await;
     }
 
+    /// Logs out like another tab of the same browser, without touching this page.
+    async fn log_out_elsewhere(&self) {
+        self.script(
+            "const form = document.querySelector('form[action=\"/logout\"] [name=form]').value;
+             fetch('/logout', { method: 'POST', body: new URLSearchParams({ form }) });",
+        )
+        .await;
+    }
+
     async fn fill_in_login(&self, password: &str) {
         let field = |name| self.client.find(Locator::Id(name));
         field("name").await.expect("a name").send_keys("anna").await.expect("typed");
@@ -513,13 +522,7 @@ fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
         browser.log_in(home).await;
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
 
-        // Logs out like another tab of the same browser, without touching this page.
-        browser
-            .script(
-                "const form = document.querySelector('form[action=\"/logout\"] [name=form]').value;
-                 fetch('/logout', { method: 'POST', body: new URLSearchParams({ form }) });",
-            )
-            .await;
+        browser.log_out_elsewhere().await;
 
         // The page reloads meanwhile, which would cancel a script that waits in it.
         let login = Locator::Css("main.alone form[action='/login']");
@@ -741,6 +744,37 @@ fn a_typed_end_stays_while_the_start_is_typed() {
         browser.confirm_dialog().await;
         let status = home.json(&["status", "--json"]);
         assert_eq!(status["bookings"][0]["until"], "2026-12-06T00:00:00Z");
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn what_was_typed_survives_a_refusal_and_a_login() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.goto(&home.url("/week")).await;
+        browser.open_dialog("#all-off", "This books host2 and host3 to be off").await;
+
+        browser.type_into("until", "12062028").await;
+        browser.dialog_says("longer than a year").await;
+        browser.script("document.querySelector('dialog form').dataset.sent = true").await;
+        browser.click("dialog button.primary").await;
+        browser.until("document.querySelector('dialog form:not([data-sent])')").await;
+        browser.dialog_says("longer than a year").await;
+        assert_eq!(browser.value_of("until").await, "2028-12-06T00:00");
+
+        browser.type_into("until", "12062026").await;
+        browser.log_out_elsewhere().await;
+        browser.until("document.getElementById('live').textContent === 'not live'").await;
+        browser.click("dialog button.primary").await;
+        let login = Locator::Css("main.alone form[action='/login']");
+        browser.client.wait().at_most(LIMIT).for_element(login).await.expect("the login");
+        browser.until("document.activeElement.id === 'name'").await;
+        browser.fill_in_login(PASSWORD).await;
+
+        browser.loads("When should host2 and host3 be off?").await;
+        browser.type_into("from", "1201").await;
+        assert_eq!(browser.value_of("until").await, "2026-12-06T00:00");
     });
 }
 

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Form, Path, Query, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use confirmation::{PreviewResult, ends_more_than_was_shown, reasons_of_others};
@@ -30,7 +30,7 @@ use tokio::sync::oneshot;
 
 use super::auth::is_same_origin;
 use super::buttons::start_guest;
-use super::page::{PageContext, refusal, refusal_with};
+use super::page::{PageContext, refusal};
 use super::{Web, login};
 
 /// Longer than a request may wait for its turn.
@@ -73,7 +73,7 @@ async fn show(
     Query(mut given): Query<ActionForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    let Some(session) = &ctx.session else { return not_logged_in(&web) };
+    let Some(session) = &ctx.session else { return not_logged_in(&web, "") };
 
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
     given.complete_end(&ctx);
@@ -94,11 +94,14 @@ async fn show(
 async fn confirm(
     State(web): State<Web>,
     headers: HeaderMap,
+    uri: Uri,
     Path((verb, target)): Path<(String, String)>,
     Form(mut given): Form<ActionForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    let Some(session) = &ctx.session else { return not_logged_in(&web) };
+    let Some(session) = &ctx.session else {
+        return not_logged_in(&web, &format!("{}?{}", uri.path(), given.entered()));
+    };
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
@@ -128,26 +131,30 @@ async fn confirm(
         }
     }
 
-    match submit(&web, command, &session.by).await {
-        Ok(CommandReply::Accepted { .. }) => Redirect::to(&action.result_page()).into_response(),
-        Ok(CommandReply::Refused { sentence, remedy }) => {
-            refusal_with(StatusCode::CONFLICT, &ctx.title(&sentence), &ctx.text(&remedy))
+    let reply = submit(&web, command, &session.by).await;
+    let status = match &reply {
+        Ok(CommandReply::Accepted { .. }) => {
+            return Redirect::to(&action.result_page()).into_response();
         }
-        Ok(CommandReply::Confirm { sentence }) => refusal(
-            StatusCode::CONFLICT,
-            &ctx.title(&sentence),
-            "Press the button again to see what has changed.",
-        ),
-        Ok(CommandReply::Preview { .. }) => refusal(StatusCode::CONFLICT, "Nothing was done.", ""),
-        Err(trouble) => {
-            refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
+        Ok(CommandReply::Refused { .. }) => StatusCode::CONFLICT,
+        Ok(CommandReply::Confirm { sentence }) => {
+            let remedy = "Press the button again to see what has changed.";
+            return refusal(StatusCode::CONFLICT, &ctx.title(sentence), remedy);
         }
-    }
+        Ok(CommandReply::Preview { .. }) => {
+            return refusal(StatusCode::CONFLICT, "Nothing was done.", "");
+        }
+        Err(_) => StatusCode::SERVICE_UNAVAILABLE,
+    };
+
+    // The form shows the cause, and keeps what the user has entered.
+    (status, confirmation::page(&ctx, session, &action, &given, &reply)).into_response()
 }
 
-/// The answer to a user who is not logged in.
-pub(super) fn not_logged_in(web: &Web) -> Response {
-    login::login_required(web, Some("Log in to start guests, and to turn hosts on and off."))
+/// The answer to a user who is not logged in. The login leads `to` that address, or back to the
+/// present page if it is empty.
+pub(super) fn not_logged_in(web: &Web, to: &str) -> Response {
+    login::login_for(web, Some("Log in to start guests, and to turn hosts on and off."), to)
 }
 
 /// Asks the service for the effects of a command. If it lacks the configuration of a guest for

@@ -176,7 +176,7 @@ async fn press_button(
     Form(given): Form<HourForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    let Some(session) = &ctx.session else { return actions::not_logged_in(&web) };
+    let Some(session) = &ctx.session else { return actions::not_logged_in(&web, "/") };
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }

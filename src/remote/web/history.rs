@@ -67,7 +67,7 @@ pub(super) async fn page(
     Query(wanted): Query<HistoryQuery>,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(&web, None);
+        return login::login_required(&web);
     }
 
     let ctx = PageContext::new(&web, &headers);
@@ -199,7 +199,7 @@ pub(super) async fn operation(
     Query(paging): Query<PagingQuery>,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(&web, None);
+        return login::login_required(&web);
     }
 
     let ctx = PageContext::new(&web, &headers);

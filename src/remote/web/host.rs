@@ -34,7 +34,7 @@ pub(super) async fn page(
     RawQuery(query): RawQuery,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(&web, None);
+        return login::login_required(&web);
     }
 
     let ctx = PageContext::new(&web, &headers);

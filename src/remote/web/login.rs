@@ -5,7 +5,7 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
-use maud::html;
+use maud::{Markup, html};
 use serde::Deserialize;
 
 use super::auth::{self, LoginRefusal};
@@ -30,7 +30,7 @@ async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
     match (&web.state.settings.password, web.session(&headers)) {
         (None, _) => no_password(&web),
         (Some(_), Some(_)) => Redirect::to("/").into_response(),
-        (Some(_), None) => form(None, "", ""),
+        (Some(_), None) => form(&Markup::default(), "", ""),
     }
 }
 
@@ -68,7 +68,8 @@ async fn log_in(
                 }
             };
 
-            let mut response = (status, form(Some(&why), to, &given.name)).into_response();
+            let error = html! { p.note.bad role="alert" { (why) } };
+            let mut response = (status, form(&error, to, &given.name)).into_response();
             if let LoginRefusal::LockedOut(wait) = refusal {
                 response.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
             }
@@ -126,20 +127,20 @@ fn with_cookie(mut response: Response, cookie: &str, headers: &HeaderMap) -> Res
     response
 }
 
-/// The login form.
-fn form(why: Option<&str>, to: &str, name: &str) -> Response {
+/// The login form, below a `note`. The focus is in the first field that is empty.
+fn form(note: &Markup, to: &str, name: &str) -> Response {
     let body = html! {
         section.card {
             h1 { "Log in to spot" }
-            @if let Some(why) = why { p.note role="alert" { (why) } }
+            (note)
             form.fields method="post" action="/login" {
                 input type="hidden" name="to" value=(to);
                 label for="name" { "Your name" }
                 input id="name" name="name" type="text" maxlength="40" autocomplete="username"
-                    value=(name) aria-describedby="name-note";
+                    value=(name) autofocus[name.is_empty()] aria-describedby="name-note";
                 p.small id="name-note" { "Shown in the history, next to what you do." }
                 label for="password" { "Password" }
-                input id="password" name="password" type="password" required
+                input id="password" name="password" type="password" required autofocus[!name.is_empty()]
                     autocomplete="current-password" aria-describedby="password-note";
                 p.small id="password-note" { "If you have forgotten it, run " code { "spot setup --new-password" } " as root." }
                 button.primary type="submit" { "Log in" }
@@ -150,9 +151,17 @@ fn form(why: Option<&str>, to: &str, name: &str) -> Response {
 }
 
 /// The login form in place of a page that requires it.
-pub(super) fn login_required(web: &Web, why: Option<&str>) -> Response {
+pub(super) fn login_required(web: &Web) -> Response {
+    login_for(web, None, "")
+}
+
+/// The login form with the `purpose` of the login. It leads `to` that address.
+pub(super) fn login_for(web: &Web, purpose: Option<&str>, to: &str) -> Response {
     match web.state.settings.password {
-        Some(_) => auth::unauthorised(form(why, "", "")),
+        Some(_) => {
+            let note = html! { @if let Some(purpose) = purpose { p.note { (purpose) } } };
+            auth::unauthorised(form(&note, to, ""))
+        }
         None => no_password(web),
     }
 }

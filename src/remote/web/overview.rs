@@ -20,7 +20,7 @@ use super::{Web, card, guests, login, now, savings};
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(&web, None);
+        return login::login_required(&web);
     }
     draw(&web, &headers).await
 }

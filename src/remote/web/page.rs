@@ -374,14 +374,10 @@ pub(super) async fn unknown() -> Response {
 /// A page that shows only a sentence and its remedy. Both have their capitals already.
 pub(super) fn refusal(status: StatusCode, sentence: &str, remedy: &str) -> Response {
     let remedy = escaped(remedy);
-    refusal_with(status, sentence, &html! { (with_code(&remedy, |_| false)) (full_stop(&remedy)) })
-}
-
-pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) -> Response {
     let body = html! {
         section.card {
             h1 { (escaped(sentence)) (full_stop(sentence)) }
-            p { (remedy) }
+            p { (with_code(&remedy, |_| false)) (full_stop(&remedy)) }
             p { a.button href="/" { "Go to the overview" } }
         }
     };

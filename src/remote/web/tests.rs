@@ -557,6 +557,18 @@ fn a_private_page_shows_nothing_before_the_login() {
 }
 
 #[test]
+fn a_wrong_password_is_shown_as_an_error_with_the_focus_in_its_field() {
+    inside(async {
+        let fixture = fixture("host1", true, true);
+        let page = fixture.post("/login", "", "name=anna&password=guess").await.body;
+
+        assert!(page.contains(r#"class="note bad" role="alert">The password is wrong"#), "{page}");
+        assert!(page.contains(r#"type="password" required autofocus"#), "{page}");
+        assert_eq!(page.matches("autofocus").count(), 1);
+    });
+}
+
+#[test]
 fn a_private_page_without_a_password_says_how_to_set_one() {
     inside(async {
         let fixture = fixture("host1", false, true);

@@ -21,7 +21,7 @@ const SHOWN_WATT_HOURS: u64 = 50;
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
-        return login::login_required(&web, None);
+        return login::login_required(&web);
     }
 
     let ctx = PageContext::new(&web, &headers);

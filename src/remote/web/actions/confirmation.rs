@@ -110,7 +110,7 @@ pub(super) fn page(
                 @if let Some(at) = given.begins { input type="hidden" name="begins" value=(at.to_string()); }
                 @if let Some(key) = &given.key { input type="hidden" name="key" value=(key); }
                 @if let Some(hosts) = &given.with { input type="hidden" name="with" value=(hosts); }
-                @if is_possible && is_up {
+                @if is_up && (is_possible || has_time) {
                     label for="because" { "Reason (optional)" }
                     input id="because" name="because" type="text" maxlength="200" value=(given.because);
                 }

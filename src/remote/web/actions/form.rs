@@ -11,6 +11,7 @@ use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{DoorView, HostView};
 use spot_service::{Command, CommandReply, GuestRef};
+use url::form_urlencoded;
 
 use crate::web::buttons::HostAction;
 use crate::web::page::{PageContext, host_path};
@@ -217,6 +218,26 @@ impl ActionForm {
             self.until = end.strftime("%Y-%m-%dT%H:%M").to_string();
         }
         self.until = without_hour_24(&self.until);
+    }
+
+    /// The query that shows the form again with all that was entered or chosen.
+    pub fn entered(&self) -> String {
+        let fields = [
+            ("from", self.from.clone()),
+            ("until", self.until.clone()),
+            ("until_day", self.until_day.clone()),
+            ("end_typed", self.end_typed.to_string()),
+            ("hours", self.hours.clone()),
+            ("because", self.because.clone()),
+            ("all", self.all.to_string()),
+            ("door", self.door.clone()),
+            ("begins", self.begins.map(|at| at.to_string()).unwrap_or_default()),
+            ("key", self.key.clone().unwrap_or_default()),
+            ("with", self.with.clone().unwrap_or_default()),
+        ];
+
+        let filled = fields.into_iter().filter(|(_, value)| !value.is_empty());
+        form_urlencoded::Serializer::new(String::new()).extend_pairs(filled).finish()
     }
 
     /// When the action begins, on the clock of the page.

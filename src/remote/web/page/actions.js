@@ -142,7 +142,8 @@
     try {
       const body = new URLSearchParams(new FormData(form));
       const response = await fetch(address, { method: "POST", body });
-      if (response.status === LOG_IN_FIRST) return location.assign(address);
+      // The login leads to an address that has what was entered.
+      if (response.status === LOG_IN_FIRST) return location.assign((await parsed(response)).querySelector("[name=to]").value);
       if (!response.redirected) return showPage(await parsed(response), address);
 
       if (request === lastRequest) dialog.close();

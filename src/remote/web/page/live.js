@@ -27,6 +27,12 @@
     for (const id of opened) document.getElementById(id)?.toggleAttribute("open", true);
   };
 
+  // The reload shows the login. It would lose what is entered into a form, whose button leads to the
+  // login anyway.
+  const showLogin = () => {
+    if (!document.querySelector("form.ask")) location.reload();
+  };
+
   const states = () =>
     [...document.querySelectorAll("[data-host]")].map((host) =>
       `${host.dataset.host} is ${host.querySelector(".state").textContent}`);
@@ -37,7 +43,7 @@
     try {
       const signal = AbortSignal.timeout(FETCH_TIMEOUT_MS);
       const answer = await fetch(location.href, { credentials: "same-origin", signal });
-      if (answer.status === LOG_IN_FIRST) { location.reload(); return; }
+      if (answer.status === LOG_IN_FIRST) showLogin();
       if (!answer.ok) throw new Error(answer.statusText);
       const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
       await noPress();
@@ -54,11 +60,10 @@
     if (renewAgain) { renewAgain = false; renew(); }
   };
 
-  // Without a valid session, the reload shows the login.
   const recoverFromRefusal = async () => {
     try {
       const answer = await fetch("/events", { method: "HEAD", credentials: "same-origin" });
-      if (answer.status === LOG_IN_FIRST) { location.reload(); return; }
+      if (answer.status === LOG_IN_FIRST) showLogin();
     } catch (_) { /* The service does not answer; the next attempt follows. */ }
     setTimeout(follow, RECONNECT_MS);
   };
