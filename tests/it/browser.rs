@@ -590,10 +590,10 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
 
         let again = format!(
             "fetch('/ask/release/host2', {{ method: 'POST', body: new URLSearchParams({old_form}) }})\
-             .then(answer => window.answered = answer.ok)"
+             .then(answer => window.answered = answer.status)"
         );
         browser.script(&again).await;
-        browser.until("window.answered").await;
+        browser.until("window.answered === 409").await;
 
         let again = format!(
             "fetch('/ask/down/host2', {{ method: 'POST', body: new URLSearchParams({old_turn_off}) }})\

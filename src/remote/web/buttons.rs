@@ -1,7 +1,7 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use spot_messages::{SuggestedCommand, Verb, advice};
+use spot_messages::{ReasonCode, SuggestedCommand, Verb, advice};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
     CommandView, CommandWant, DoorState, DoorView, HostView, StateCode, Status,
@@ -178,6 +178,9 @@ impl HostAction {
             Some(HostAction::Down) if host.state == StateCode::On => {
                 vec![HostAction::Down, HostAction::Up]
             }
+            Some(HostAction::Up) if is_kept_off_by_command(host) => {
+                vec![HostAction::Up, HostAction::Release]
+            }
             switch => switch.into_iter().collect(),
         }
     }
@@ -199,6 +202,13 @@ impl HostAction {
 
 fn is_paused(host: &HostView) -> bool {
     host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
+}
+
+/// Whether the host is off because a person has turned it off.
+fn is_kept_off_by_command(host: &HostView) -> bool {
+    host.state == StateCode::Off
+        && is_paused(host)
+        && host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest)
 }
 
 fn is_off_without_lease(host: &HostView) -> bool {

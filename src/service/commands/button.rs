@@ -16,19 +16,22 @@ impl CommandContext<'_> {
         shown: &BTreeSet<String>,
         requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
-            return Ok(Accepted::saying("that has ended already".into()));
-        }
-
-        let accepted = self.evaluate(command, requester)?;
-        if !self.names_ended_by(&accepted.entries).is_subset(shown) {
+        let reply = self.evaluate(command, requester);
+        // Another instruction may have taken the place of the one that was shown.
+        if let Ok(accepted) = &reply
+            && !self.names_ended_by(&accepted.entries).is_subset(shown)
+        {
             return Err(CommandReply::refused(
                 "nothing was done, because the commands for this host have changed since \
                  the page was shown",
                 "go back, reload the page, and check what the button does now",
             ));
         }
-        Ok(accepted)
+
+        if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
+            return Ok(Accepted::saying("that has ended already".into()));
+        }
+        reply
     }
 
     /// The names of the instructions that these entries would end.

@@ -1,7 +1,7 @@
 //! `spot undo` takes back one command: it ends what that command began, and brings back what it
 //! replaced.
 
-use spot_messages::text;
+use spot_messages::{ReasonCode, remedy_for_reason, text};
 use spot_model::HostName;
 use spot_planner::facts::GuestPhase;
 use spot_planner::facts::priority::pause::down_or_idle;
@@ -71,6 +71,14 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         match self.pending_down(host, &self.instructions(host, requester.by)) {
             Some(Instruction::Pause(pause)) => self.undo_pause(host, pause, requester),
+            _ if !self.seen.is_member(host)
+                && self.standing_pauses(host).any(Pause::is_command) =>
+            {
+                Err(CommandReply::refused(
+                    format!("{host} is already off"),
+                    remedy_for_reason(&ReasonCode::LeaseRest, host),
+                ))
+            }
             _ => Err(CommandReply::refused(
                 format!("{host} is not being turned off, so there is nothing to undo"),
                 format!("spot why {host} shows what keeps it on or off"),

@@ -132,13 +132,43 @@ async fn a_double_click_ends_one_instruction() {
     home.ask_as(drain("host3"), true).await;
     let undrain = button(&mut home, Command::Release { host: "host3".into() }).await;
 
-    for _ in 0..2 {
+    for expected in ["taken", "refused: nothing was done"] {
         let reply = reply_text(home.ask_as(undrain.clone(), true).await.0);
-        assert!(reply.starts_with("taken"), "{reply}");
+        assert!(reply.starts_with(expected), "{reply}");
     }
 
     assert!(home.host3().drained().is_none());
     assert_eq!(home.holders(), ["bert"]);
+}
+
+#[tokio::test]
+async fn cancelling_a_booking_that_was_replaced_does_not_look_successful() {
+    let mut home = with_host3_on().await;
+    let from = start().civil + Duration::from_hours(24);
+    let book = |hours: u64| Command::BookOff {
+        hosts: vec!["host3".into()],
+        from,
+        until: None,
+        for_seconds: Some(hours * HOUR),
+    };
+    let cancel = Command::CancelBooking { host: "host3".into(), from: Some(from), key: None };
+
+    home.ask(book(5)).await;
+    let old_button = button(&mut home, cancel.clone()).await;
+    home.later(60).await;
+    home.ask(book(8)).await;
+
+    let reply = reply_text(home.ask_as(old_button, true).await.0);
+    assert!(reply.starts_with("refused: nothing was done"), "{reply}");
+    assert_eq!(home.host3().off_bookings.len(), 1);
+
+    // The second click of a double click finds nothing to cancel, and is no failure.
+    let new_button = button(&mut home, cancel).await;
+    for _ in 0..2 {
+        let reply = reply_text(home.ask_as(new_button.clone(), true).await.0);
+        assert!(reply.starts_with("taken"), "{reply}");
+    }
+    assert_eq!(home.host3().off_bookings.len(), 0);
 }
 
 #[tokio::test]

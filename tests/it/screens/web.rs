@@ -109,6 +109,18 @@ events:
 }
 
 #[test]
+fn a_turn_off_that_is_cancelled_too_late_offers_to_resume_the_schedule() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
+events: [{ at: Mon 18:30, down: host2, by: anna }]",
+    );
+    scene.at("Mon 19:00", "anna has turned host2 off");
+    confirmation(&mut scene, "/ask/undo/host2");
+    card(&mut scene, "host2");
+    scene.matches("web-cancelled-too-late");
+}
+
+#[test]
 fn a_host_whose_wake_has_failed_is_not_called_on() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 07:00\nends: Mon 09:00
