@@ -424,6 +424,7 @@ impl Web {
             .fallback(page::unknown)
             .layer(DefaultBodyLimit::max(FORM_BYTES))
             .layer(middleware::from_fn_with_state(self.clone(), refuse_foreign_host_names))
+            .layer(middleware::map_request(socket::limit_body_time))
             .layer(middleware::from_fn(limit_answer_time))
             // The API has its own tokens, so any host name will do, and it may wait long.
             .merge(api::routes())

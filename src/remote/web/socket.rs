@@ -5,7 +5,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use axum::body::Body;
+use axum::extract::Request;
 use axum::{Extension, Router};
+use futures_util::{StreamExt, stream};
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
@@ -17,16 +20,18 @@ use spot_service::TaskFaults;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
+use tokio::time::timeout_at;
 
-use super::{PeerAddress, Web, auth};
+use super::{PeerAddress, Web, auth, real_time};
 
 /// The most connections; a browser opens up to six.
 const CONNECTIONS: usize = 128;
 /// The most connections of one client, or requests at once if it comes through a trusted proxy. An
 /// unknown proxy for a whole home is one client.
 const AT_ONCE: usize = 48;
-/// The time limit for a request's header, including the next request on an open connection.
-const HEAD_WITHIN: Duration = Duration::from_secs(30);
+/// The time limit for the header of a request, also of the next one on an open connection, and
+/// for the body of a form or a push. Slow clients keep others waiting for that long.
+const SENT_WITHIN: Duration = Duration::from_secs(5);
 /// The size limit of a request's header and of the read buffer.
 const HEAD_BYTES: usize = 32 * 1024;
 const HEADERS: usize = 64;
@@ -180,12 +185,24 @@ pub(super) async fn serve_connection(
     let router = router.layer(Extension(PeerAddress(from)));
     let serving = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEAD_WITHIN)
+        .header_read_timeout(SENT_WITHIN)
         .max_buf_size(HEAD_BYTES)
         .max_headers(HEADERS)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
     // An error here means that the client has disconnected.
     let _ = serving.await;
+}
+
+/// Lets the body of a request fail if it does not arrive in time, which ends its connection.
+pub(super) async fn limit_body_time(request: Request) -> Request {
+    let deadline = real_time::now() + SENT_WITHIN;
+    request.map(|body| {
+        let chunks = stream::try_unfold(body.into_data_stream(), move |mut rest| async move {
+            let chunk = timeout_at(deadline, rest.next()).await.map_err(axum::Error::new)?;
+            Ok::<_, axum::Error>(chunk.transpose()?.map(|chunk| (chunk, rest)))
+        });
+        Body::from_stream(chunks)
+    })
 }
 
 /// The kernel closes the connection if the client accepts no data for `patience`.

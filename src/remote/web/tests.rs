@@ -498,6 +498,29 @@ fn behind_a_proxy_slow_requests_keep_out_only_their_client() {
 }
 
 #[test]
+fn slow_clients_keep_a_monitor_waiting_for_only_a_few_seconds() {
+    inside(async {
+        let fixture = fixture("host1", true, true);
+        let half_a_form = "POST /login HTTP/1.1\r\nHost: spot\r\nContent-Length: 99\r\n\
+                           Content-Type: application/x-www-form-urlencoded\r\n\r\nname=";
+
+        let mut slow_clients = Vec::new();
+        for beginning in std::iter::repeat_n("GET /ok HTTP/1.1\r\n", 199).chain([half_a_form]) {
+            let mut stream = TcpStream::connect(fixture.address).await.unwrap();
+            stream.write_all(beginning.as_bytes()).await.unwrap();
+            slow_clients.push(stream);
+        }
+
+        assert_eq!(fixture.get("/ok", "").await.status, 503);
+        for mut stream in slow_clients {
+            let mut response = Vec::new();
+            let end = tokio::time::timeout(LIMIT, stream.read_to_end(&mut response)).await;
+            assert!(end.is_ok(), "the connection is closed");
+        }
+    });
+}
+
+#[test]
 fn a_scraper_with_an_old_password_locks_out_no_user() {
     inside(async {
         let fixture = fixture("host1", true, true);
