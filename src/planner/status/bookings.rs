@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::Status;
+use super::{HostView, LeaseView, Status};
 use crate::ledger::{Lease, Ledger, OffBooking, Wants};
 
 /// A time in which a person has booked a host to be on, or off.
@@ -27,22 +27,24 @@ pub struct BookingView {
 }
 
 impl Status {
+    /// All bookings, the earliest first, including those to be on that have become leases.
+    pub fn bookings_with_begun(&self) -> Vec<BookingView> {
+        let mut bookings = self.bookings.clone();
+        for host in &self.hosts {
+            bookings.extend(host.leases.iter().filter_map(|lease| BookingView::begun(host, lease)));
+        }
+        bookings.sort_by_key(|booking| booking.from);
+        bookings
+    }
+
     /// When the bookings of `host` begin, or have begun. Those that have moved to another host with
     /// their guest are included.
     pub fn booking_beginnings(&self, host: &HostName) -> Vec<Timestamp> {
-        let coming = self
-            .bookings
+        self.bookings_with_begun()
             .iter()
             .filter(|booking| booking.host == *host || booking.asked_on.as_ref() == Some(host))
-            .map(|booking| booking.from);
-        let begun = self.hosts.iter().flat_map(|view| {
-            view.leases
-                .iter()
-                .filter(|lease| view.name == *host || lease.asked_on.as_ref() == Some(host))
-                .filter_map(|lease| lease.booked_from)
-        });
-
-        coming.chain(begun).collect()
+            .map(|booking| booking.from)
+            .collect()
     }
 }
 
@@ -69,6 +71,19 @@ impl BookingView {
             guest: lease.guest,
             asked_on: lease.tag.asked_on.clone(),
         }
+    }
+
+    /// The booking that has become this lease, if there was one.
+    fn begun(host: &HostView, lease: &LeaseView) -> Option<BookingView> {
+        Some(BookingView {
+            host: host.name.clone(),
+            wants: Wants::On,
+            by: lease.by.clone(),
+            from: lease.booked_from?,
+            until: lease.until?,
+            guest: lease.guest,
+            asked_on: lease.asked_on.clone(),
+        })
     }
 
     pub fn off(host: &HostName, booking: &OffBooking) -> BookingView {

@@ -13,6 +13,9 @@ use super::page::{PageContext, encoded, host_path};
 
 /// The length that the form proposes for a booking to be on.
 const PROPOSED_LENGTH: Duration = Duration::from_hours(4);
+/// The bookings of one command end less than this apart: a host stays off to the end of a window
+/// that crosses the last midnight.
+const SHARED_ENDS_WITHIN: Duration = Duration::from_hours(24);
 
 /// The address of the form for a booking, with these times filled in.
 pub(super) fn address(
@@ -119,7 +122,8 @@ pub(super) fn next(ctx: &PageContext<'_>, host: &HostName) -> Markup {
 /// updates can fill it.
 pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
     let is_shown = |booking: &&BookingView| only.is_none_or(|host| booking.host == *host);
-    let shown = SharedBooking::group(ctx.status().bookings.iter().filter(is_shown));
+    let bookings = ctx.status().bookings_with_begun();
+    let shown = SharedBooking::group(bookings.iter().filter(is_shown));
     html! {
         div.notes id="bookings" data-live {
             @if !shown.is_empty() {
@@ -132,32 +136,37 @@ pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
     }
 }
 
-/// A booking, and the other hosts that the same person has booked in the same way for that time.
+/// A booking, and those that the same person has made for other hosts and the same time.
 struct SharedBooking<'b> {
     booking: &'b BookingView,
-    other_hosts: Vec<&'b HostName>,
+    others: Vec<&'b BookingView>,
 }
 
 impl<'b> SharedBooking<'b> {
     fn of_one_host(booking: &'b BookingView) -> SharedBooking<'b> {
-        SharedBooking { booking, other_hosts: Vec::new() }
+        SharedBooking { booking, others: Vec::new() }
     }
 
     fn group(bookings: impl Iterator<Item = &'b BookingView>) -> Vec<SharedBooking<'b>> {
-        let identity = |booking: &BookingView| (booking.from, booking.until, booking.key());
         let mut groups: Vec<SharedBooking<'b>> = Vec::new();
         for booking in bookings {
-            match groups.iter_mut().find(|group| identity(group.booking) == identity(booking)) {
-                Some(group) => group.other_hosts.push(&booking.host),
+            match groups.iter_mut().find(|group| group.admits(booking)) {
+                Some(group) => group.others.push(booking),
                 None => groups.push(SharedBooking::of_one_host(booking)),
             }
         }
         groups
     }
 
+    fn admits(&self, other: &BookingView) -> bool {
+        let first = self.booking;
+        (first.from, first.key()) == (other.from, other.key())
+            && first.until.duration_since(other.until).unsigned_abs() < SHARED_ENDS_WITHIN
+    }
+
     /// `host2 and host3 off`
     fn subject(&self) -> String {
-        let hosts = [&self.booking.host].into_iter().chain(self.other_hosts.iter().copied());
+        let hosts = [&self.booking].into_iter().chain(&self.others).map(|booking| &booking.host);
         format!("{} {}", escaped(&spot_messages::list(hosts)), self.booking.state())
     }
 
@@ -166,7 +175,7 @@ impl<'b> SharedBooking<'b> {
         let (host, key) = (encoded(host.as_str()), encoded(&self.booking.key()));
         let address = format!("/ask/cancel/{host}?begins={from}&key={key}");
 
-        let others: Vec<_> = self.other_hosts.iter().map(|host| encoded(host.as_str())).collect();
+        let others: Vec<_> = self.others.iter().map(|other| encoded(other.host.as_str())).collect();
         if others.is_empty() { address } else { format!("{address}&with={}", others.join(",")) }
     }
 }
@@ -178,6 +187,9 @@ fn row(ctx: &PageContext<'_>, shared: &SharedBooking<'_>) -> Markup {
             p {
                 strong { (shared.subject()) } " "
                 span.hours { (ctx.period(booking.from, booking.until)) } " "
+                @for other in shared.others.iter().filter(|other| other.until != booking.until) {
+                    span.hours { "(" (escaped(other.host.as_str())) " until " (ctx.when(other.until)) ")" } " "
+                }
                 span.small {
                     "Booked by " (ctx.localise(&booking.by))
                     @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }

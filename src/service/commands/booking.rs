@@ -247,7 +247,11 @@ impl CommandContext<'_> {
             return Err(CommandReply::refused(sentence, "spot status lists those that remain"));
         };
 
-        let description = view.describe_for(list(bookings.iter().map(|booked| &booked.view.host)));
+        let description = list(
+            bookings.chunk_by(|booked, next| booked.view.until == next.view.until).map(|alike| {
+                alike[0].view.describe_for(list(alike.iter().map(|booked| &booked.view.host)))
+            }),
+        );
         let entries = bookings.iter().flat_map(|booking| booking.ending.clone()).collect();
         self.cancel(view, &description, entries, requester)
     }

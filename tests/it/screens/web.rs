@@ -149,12 +149,31 @@ fn a_holiday_is_one_row_and_a_host_can_be_taken_out_of_it() {
     section(&mut scene, "/week", "bookings");
 
     for path in ["/week", "/host/host3"] {
-        let page = load(&mut scene, path);
-        let (_, last_button) = page.rsplit_once("href=\"/ask/cancel/").expect(&page);
-        let (address, _) = last_button.split_once('"').expect(&page);
-        confirmation(&mut scene, &format!("/ask/cancel/{}", address.replace("&amp;", "&")));
+        cancel_last_booking(&mut scene, path);
     }
     scene.matches("web-holiday");
+}
+
+#[test]
+fn a_holiday_is_one_row_although_a_window_crosses_its_last_midnight() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "anna books a holiday");
+    scene.spot("down --all --from Fri --for 14d");
+    section(&mut scene, "/week", "bookings");
+    cancel_last_booking(&mut scene, "/week");
+    scene.matches("web-holiday-past-midnight");
+}
+
+#[test]
+fn a_booking_to_be_on_stays_in_the_list_once_it_has_begun() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 09:00\nends: Mon 12:00");
+    scene.at("Mon 09:30", "anna books host3");
+    scene.spot("up host3 --from 10:00 --for 4h");
+
+    scene.at("Mon 10:30", "the booking has begun");
+    section(&mut scene, "/week", "bookings");
+    cancel_last_booking(&mut scene, "/week");
+    scene.matches("web-begun-booking");
 }
 
 #[test]
@@ -253,6 +272,14 @@ pub fn confirmation(scene: &mut Scene, path: &str) {
     let page = load(scene, path);
     let form = &page[page.find("<h1").expect(&page)..page.rfind("</form>").expect(&page)];
     scene.write(&format!("GET {path}\n{}", text_of(form)));
+}
+
+/// Writes the confirmation of the last Cancel button on the page at `path`.
+fn cancel_last_booking(scene: &mut Scene, path: &str) {
+    let page = load(scene, path);
+    let (_, last_button) = page.rsplit_once("href=\"/ask/cancel/").expect(&page);
+    let (address, _) = last_button.split_once('"').expect(&page);
+    confirmation(scene, &format!("/ask/cancel/{}", address.replace("&amp;", "&")));
 }
 
 /// Writes the text of the hosts' cards on the page at `path`, and of a host's details.
