@@ -5,10 +5,12 @@ mod action;
 mod folding;
 mod steps;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_model::HostName;
 use spot_model::operation::{OperationEvent, OperationId, OperationStage, Outcome};
 use spot_model::request::{Request, RequestResult};
@@ -155,14 +157,30 @@ fn as_trouble(fault: &JournalError) -> ServiceTrouble {
 pub struct HistorySearch {
     pub host: Option<HostName>,
     pub operation: Option<OperationId>,
-    /// All must occur in the sentence or its subject, regardless of case.
+    /// All must occur in a row as it is shown, or in its subject, regardless of case.
     pub words: Vec<String>,
-    /// Entries name a guest by its number, so a word that is its name also finds that number.
+    /// The names by which the rows show guests. Their numbers are found too.
     pub guest_names: GuestNames,
+    /// The zone in which the rows show times; UTC by default.
+    pub zone: Option<TimeZone>,
     /// Only entries older than this one.
     pub before: Option<u64>,
     /// The maximum number of results.
     pub limit: usize,
+}
+
+impl HistorySearch {
+    fn matches(&self, row: &EntryView) -> bool {
+        if self.words.is_empty() {
+            return true;
+        }
+
+        let zone = self.zone.clone().unwrap_or(TimeZone::UTC);
+        let with_names = row.shown(&zone, &self.guest_names);
+        let with_numbers = row.shown(&zone, &GuestNames::new());
+        let text = format!("{} {with_names} {with_numbers}", row.who).to_lowercase();
+        self.words.iter().all(|word| text.contains(&word.to_lowercase()))
+    }
 }
 
 /// The results of a search, the newest first.
@@ -180,14 +198,10 @@ const ENTRIES_PER_PAGE: u32 = 1_000;
 /// One search stops after this many pages. The caller can go on from [`SearchResults::before`].
 const PAGES_PER_SEARCH: usize = 10;
 
-/// Searches past entries, the newest first.
+/// Searches past entries, the newest first. An event has other words in the history than the entry
+/// with which it begins, so words are looked for in both.
 pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults, ServiceTrouble> {
     let journal = open(journal)?;
-    let words: Vec<String> = criteria.words.iter().map(|word| word.to_lowercase()).collect();
-    let has_all_words = |view: &EntryView| {
-        let text = format!("{} {}", view.who, view.sentence).to_lowercase();
-        words.iter().all(|word| text.contains(word) || names_guest(&text, word, criteria))
-    };
 
     let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
     for _ in 0..PAGES_PER_SEARCH {
@@ -200,36 +214,30 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
             ..HistoryFilter::default()
         };
         let page = read(&journal, &filter)?;
+        let is_last = page.len() < ENTRIES_PER_PAGE as usize;
+        let page = if is_last { &page[..] } else { from_longest_pause(&page) };
 
-        for stored in page.iter().rev() {
+        let entries: Vec<_> = page.iter().map(entry_view).collect();
+        let rows = if criteria.words.is_empty() { Vec::new() } else { events(&entries) };
+        let mut rows: BTreeMap<_, _> = rows.into_iter().map(|row| (row.seq, row)).collect();
+
+        for entry in entries.into_iter().rev() {
             if found.entries.len() == criteria.limit {
                 return Ok(found);
             }
-            found.before = Some(stored.seq);
-            found.looked_to = Some(stored.at);
-            let view = entry_view(stored);
-            if has_all_words(&view) {
-                found.entries.push(view);
-            }
+            found.before = Some(entry.seq);
+            found.looked_to = Some(entry.at);
+            let mut wordings = rows.remove(&entry.seq).into_iter().chain([entry]);
+            found.entries.extend(wordings.find(|row| criteria.matches(row)));
         }
 
-        if page.len() < ENTRIES_PER_PAGE as usize {
+        if is_last {
             found.before = None;
             found.looked_to = None;
             return Ok(found);
         }
     }
     Ok(found)
-}
-
-/// Whether `text` has the number of a guest that is called `name`.
-fn names_guest(text: &str, name: &str, criteria: &HistorySearch) -> bool {
-    criteria.guest_names.iter().filter(|(_, known)| known.eq_ignore_ascii_case(name)).any(
-        |(vmid, _)| {
-            let number = vmid.to_string();
-            text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|word| word == number)
-        },
-    )
 }
 
 /// What happened to every host since `from`, for the timeline.

@@ -1,13 +1,14 @@
 //! The document of `spot history`: journal entries as they are shown.
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use spot_messages::{EntryKind, Text};
 use spot_model::operation::{OperationEvent, OperationId};
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
-use super::Who;
+use super::{GuestNames, LocalClock, Who};
 use crate::ledger::Entry;
 
 /// One journal entry as it is shown and streamed.
@@ -48,6 +49,13 @@ impl EntryView {
         let subject = who.as_str().strip_prefix("guest ").unwrap_or(who.as_str());
         let named = *who == Who::Spot || Text::from(sentence.as_str()).names(subject);
         if named { sentence.clone() } else { format!("{who}: {sentence}") }
+    }
+
+    /// The line with the names of guests and local times. It stands under the day of the entry, so
+    /// a time without a day is on that day.
+    pub fn shown(&self, zone: &TimeZone, names: &GuestNames) -> String {
+        let clock = LocalClock { now: self.at, zone: zone.clone() };
+        clock.with_names(&self.describe().into(), names).into()
     }
 
     /// The move that this entry begins.

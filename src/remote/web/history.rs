@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
-use spot_messages::{purpose, web_user, with_capital};
+use spot_messages::{purpose, with_capital};
 use spot_model::HostName;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{EntryView, ServiceTrouble, escaped};
@@ -84,6 +84,7 @@ pub(super) async fn page(
         operation: wanted.words.split_whitespace().find_map(operation_of),
         words,
         guest_names: ctx.guest_names().clone(),
+        zone: Some(ctx.local.zone.clone()),
         before,
         limit: match wanted.detail() {
             Detail::EventsOnly => ENTRIES_PER_PAGE_OF_EVENTS,
@@ -305,8 +306,7 @@ fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize, detail: Detail) -
             }
             @if let Some(icon) = Icon::of(entry) { (icon.draw()) }
             span.what {
-                // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.sentence_naming(&web_user::reworded(&entry.describe()), &names_in(entry)))
+                (ctx.sentence_naming(&entry.shown(&ctx.local.zone, ctx.guest_names()), &names_in(entry)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if detail != Detail::OneAction && let Some(id) = entry.operation {
                     " " a.number href={ "/undertaking/" (id) }

@@ -241,6 +241,22 @@ events:
 }
 
 #[test]
+fn the_search_of_the_history_finds_what_its_rows_show() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Tue 13:00
+events: [{ at: Mon 18:00, down: host2, by: anna }]",
+    );
+    scene.at("Mon 19:00", "anna has turned host2 off, and books host3");
+    scene.spot("up host3 --from 09:00 --for 2h");
+
+    scene.at("Tue 08:00", "she searches on the next day");
+    for words in ["Powered+off+host2", "migrated", "Tue+09:00", "08:00"] {
+        section(&mut scene, &format!("/history?words={words}"), "entries");
+    }
+    scene.matches("web-history-search");
+}
+
+#[test]
 fn notifications_of_a_bad_day() {
     let mut scene = Scene::start(
         "home: three-tiers\nbegins: Mon 08:00\nends: Tue 05:00
