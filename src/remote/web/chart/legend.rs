@@ -11,12 +11,11 @@ use super::{Chart, Row, THINNEST, code};
 impl Chart<'_> {
     /// `off` is what a time without a bar means.
     pub fn legend(&self, rows: &[Row<'_>], off: &str) -> Markup {
-        let drawn: Vec<_> = rows.iter().flat_map(|row| self.coloured(&row.periods)).collect();
-        let kinds_of = |open: bool| -> BTreeSet<_> {
-            drawn.iter().filter(|(period, _)| period.open == open).map(|(_, kind)| *kind).collect()
-        };
-        let certain = kinds_of(false);
-        let uncertain = kinds_of(true);
+        let colours: BTreeSet<_> = rows
+            .iter()
+            .flat_map(|row| self.coloured(&row.periods))
+            .map(|(period, kind)| (period.open, kind))
+            .collect();
         let has_booking = rows
             .iter()
             .flat_map(|row| &row.booked_off)
@@ -24,14 +23,12 @@ impl Chart<'_> {
 
         html! {
             ul.legend aria-label="Legend" {
-                @for kind in certain.union(&uncertain) {
+                @for (is_uncertain, kind) in colours {
                     li {
-                        span.key.open[!certain.contains(kind)] data-on=(code(*kind)) {}
-                        (with_capital(&kind_name(*kind)))
+                        span.key.open[is_uncertain] data-on=(code(kind)) {}
+                        @if is_uncertain { "May be on (" (kind_name(kind)) ")" }
+                        @else { (with_capital(&kind_name(kind))) }
                     }
-                }
-                @if !uncertain.is_empty() {
-                    li { @for kind in &uncertain { span.key.open data-on=(code(*kind)) {} } "May be on" }
                 }
                 @if has_booking { li { span.key.booked {} "Booked off" } }
                 @if rows.iter().any(|row| self.has_gap(row)) { li { span.key.off {} (off) } }
