@@ -9,7 +9,7 @@ use maud::{Markup, html};
 use spot_messages::list;
 use spot_model::HostName;
 use spot_planner::status::week::DAYS;
-use spot_planner::status::{PeriodSavings, escaped};
+use spot_planner::status::{PeriodSavings, Thousandths, escaped};
 
 use super::page::{PageContext, percent};
 
@@ -66,7 +66,7 @@ fn total(ctx: &PageContext<'_>) -> Markup {
     let savings = &ctx.status().savings;
     let money = savings.total.money.zip(savings.currency.as_ref());
     let (figure, label) = match savings.total.kwh {
-        Some(kwh) => (format!("{:.1}\u{a0}kWh", kwh.number()), "Saved"),
+        Some(kwh) => (energy(kwh), "Saved"),
         None => (hours(time_off(&savings.total)), "Total time off"),
     };
 
@@ -86,12 +86,15 @@ fn total(ctx: &PageContext<'_>) -> Markup {
     }
 }
 
-/// The chart. A full bar means that every host that slept on any of these days was off all day.
+/// The chart and its sum. A full bar means that every host that slept on any of these days was off all day.
 fn last_days(ctx: &PageContext<'_>) -> Markup {
     let days = days_up_to_today(ctx);
     let Some((_, first)) = days.first() else { return Markup::default() };
     let sleepers: Vec<_> = hosts_off(ctx, &(first.start..ctx.status().at)).collect();
-    let has_energy = sleepers.iter().any(|(_, saved)| saved.kwh.is_some());
+    let mut sum = PeriodSavings::default();
+    for (_, saved) in &sleepers {
+        sum.add(*saved);
+    }
 
     let names: Vec<_> = sleepers.iter().map(|(host, _)| escaped(host.as_str())).collect();
     let hosts = match &names[..] {
@@ -104,7 +107,14 @@ fn last_days(ctx: &PageContext<'_>) -> Markup {
 
     html! {
         figure.last-days {
-            figcaption.label { "Hours off" @if has_energy { " and energy saved" } " (" (hosts) ")" }
+            figcaption.label {
+                "Last 7 days: "
+                strong {
+                    (hours(time_off(&sum))) " off"
+                    @if let Some(kwh) = sum.kwh { ", " (energy(kwh)) " saved" }
+                }
+                " (" (hosts) ")"
+            }
             ol { @for (day, times) in &days { (column(ctx, day, times, full)) } }
         }
     }
@@ -163,6 +173,10 @@ fn column(ctx: &PageContext<'_>, day: &Zoned, times: &Range<Timestamp>, full: Du
 
 fn time_off(saved: &PeriodSavings) -> Duration {
     Duration::from_secs(saved.asleep_seconds.unwrap_or(0))
+}
+
+fn energy(kwh: Thousandths) -> String {
+    format!("{:.1}\u{a0}kWh", kwh.number())
 }
 
 /// To the nearest hour, or with a decimal if that would hide a short time.
