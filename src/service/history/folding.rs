@@ -49,6 +49,8 @@ struct Folding<'e> {
     rows: BTreeMap<u64, EntryView>,
     /// The operations that have not ended.
     operations: BTreeMap<OperationId, OpenOperation<'e>>,
+    /// The last wake of each host, if it was cancelled.
+    cancelled_wakes: BTreeMap<HostName, OpenOperation<'e>>,
     requests: BTreeMap<RequestId, &'e Request>,
     /// The failures that have a row. A request is often repeated with the same result.
     failures: BTreeSet<(OperationId, Option<Vmid>, String)>,
@@ -102,14 +104,20 @@ impl<'e> Folding<'e> {
                 let operation = OpenOperation { begun: view, purpose, because, quorum: None };
                 self.reword(view, operation.unfinished());
                 self.operations.insert(*id, operation);
+                if let Move::Wake(host) = purpose {
+                    self.cancelled_wakes.remove(host);
+                }
             }
             Entry::QuorumChecked { id, quorum, .. } => self.quorum_checked(view, *id, *quorum),
             Entry::Progress { id, event } => self.progress(view, *id, event),
             // A host boots even if its wake is cancelled after the first packet.
-            Entry::HostUp { host, how: BootCause::Woken, .. }
-                if self.operation(|purpose| *purpose == Move::Wake(host.clone())).is_none() =>
-            {
-                self.keep(view);
+            Entry::HostUp { host, how: BootCause::Woken, .. } if !self.is_being_woken(host) => {
+                match self.cancelled_wakes.remove(host) {
+                    Some(wake) => {
+                        self.merge(view, wake.begun, wake.sentence(&format!("woke {host}")))
+                    }
+                    None => self.keep(view),
+                }
             }
             Entry::HostReady { host, boot_seconds: Some(seconds) } => {
                 self.host_ready(view, host, *seconds);
@@ -133,7 +141,10 @@ impl<'e> Folding<'e> {
             }
 
             Entry::Blocked { code, host, sentence, for_seconds: None, .. } => {
-                if let Some(host) = host.as_ref().filter(|_| code.keeps_on()) {
+                if let Some(host) = host
+                    && code.keeps_on()
+                    && !self.is_being_woken(host)
+                {
                     self.reword(view, format!("the power-off of {host} waits: {sentence}"));
                 }
                 self.blocks.insert(block_key(code, view), view);
@@ -166,6 +177,10 @@ impl<'e> Folding<'e> {
 
     fn operation(&self, is_wanted: impl Fn(&Move) -> bool) -> Option<OpenOperation<'e>> {
         self.operations.values().rfind(|operation| is_wanted(operation.purpose)).copied()
+    }
+
+    fn is_being_woken(&self, host: &HostName) -> bool {
+        self.operation(|purpose| *purpose == Move::Wake(host.clone())).is_some()
     }
 
     /// The row of a command includes the connection that has caused it.
@@ -247,6 +262,9 @@ impl<'e> Folding<'e> {
                 let Some(ended) = self.operations.remove(&id) else { return };
                 if *stage == OperationStage::Dropped {
                     self.reword(ended.begun, format!("{}; {event}", ended.unfinished()));
+                    if let Move::Wake(host) = ended.purpose {
+                        self.cancelled_wakes.insert(host.clone(), ended);
+                    }
                 }
                 Some(ended.goal())
             }

@@ -52,6 +52,17 @@ fn a_power_off_without_votes_is_one_row_that_claims_success_only_once_the_host_i
 }
 
 #[test]
+fn no_power_off_is_said_to_wait_while_its_host_is_being_woken() {
+    let busy = json!({ "entry": "held", "code": "busy", "host": "host3", "sentence": "a task runs",
+        "remedy": "" });
+    let wake = begun(Move::Wake("host3".into()));
+
+    assert_eq!(rows(&[(1, busy.clone())]), ["the power-off of host3 waits: a task runs"]);
+    let during_wake = rows(&[(0, wake), (1, busy)]);
+    assert!(during_wake.iter().all(|row| !row.contains("power-off")), "{during_wake:?}");
+}
+
+#[test]
 fn a_start_shares_the_row_of_its_command_unless_it_is_late() {
     let start = begun(Move::Place(Vmid(301), "host3".into()));
     let started_at =
