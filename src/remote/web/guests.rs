@@ -277,6 +277,11 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
                 dd { (ctx.sentence(&refusal.sentence)) " " (ctx.text(remedy.as_ref().unwrap_or(&refusal.remedy))) }
             }
         }
+        @let has_no_stop = guest.status == RunCode::Running && !guest.started_on_request;
+        @if has_no_stop && ctx.offers_actions() && !stops.contains_key(&guest.vmid) {
+            dt { "No Stop button" }
+            dd { "spot stops only a guest that it has started on request. Shut this one down in PVE." }
+        }
         @if guest.name.is_none() { dt { "Name" } dd { "Not known yet. PVE reports it only while the host is on." } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }
