@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::list;
+use spot_messages::{BlockCode, list};
 use spot_planner::status::{
     BlockView, CommandPreview, DoorView, GuestPreview, ModeCode, MoveView, ServiceTrouble, escaped,
 };
@@ -206,7 +206,10 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
 
     // What is blocked or planned now says nothing about a later time.
     let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
+    let is_drain = matches!(action, Action::Host(HostAction::Drain, _));
     let is_relevant = |block: &&BlockView| match (&block.host, action.host()) {
+        // Missing votes do not hold up a drain. Its sentences warn of what they mean for a reboot.
+        _ if is_drain && block.code == BlockCode::VotesShort => false,
         (None, _) => !block.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // That the host stays on afterwards does not hold up the guest.
