@@ -339,7 +339,7 @@ fn a_refusal_exits_with_1_and_an_error_with_2() {
     );
     let (code, _, err) = home.spot(&["down", "host3"]);
     assert!(code == 1 && err.contains("frozen"), "{code}: {err}");
-    assert_eq!(home.spot(&["thaw", "host3"]).0, 0);
+    assert_eq!(home.spot(&["unfreeze", "host3"]).0, 0);
 
     let (code, out, _) = home.spot(&["quorum", "--off", "host1"]);
     assert!(code == 1 && out.contains("loses its quorum"), "{code}: {out}");
@@ -449,7 +449,7 @@ fn an_unreachable_or_outdated_service_is_reported() {
     let (code, out, err) = exit_and_output(&asked);
     assert!(code == 0 && out.contains("host1") && err.is_empty(), "{code}: {out}{err}");
 
-    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     let (code, out, _) = home.spot(&["doctor"]);
     assert!(code == 1 && out.contains("still runs on the old one"), "{code}: {out}");
     // With --config there is no systemd unit to restart.
@@ -522,7 +522,7 @@ fn usage_errors_exit_with_2_and_name_the_mistake() {
         (&["agenda", "--days", "0"], "0"),
         (&["agenda", "--from", "yesterday"], "yesterday"),
         (&["status", "--jsno"], "--jsno"),
-        (&["pretend"], "--world"),
+        (&["simulate"], "--world"),
         (&["--config", "nowhere.yaml", "status"], "nowhere.yaml"),
         (&["demo", "--policies", "nowhere"], "nowhere"),
     ] {
@@ -873,7 +873,7 @@ fn an_invalid_policy_is_refused_and_the_last_good_one_stays() {
 #[test]
 fn in_a_dry_run_a_command_needs_a_confirmation() {
     let home = Home::new();
-    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     let _service = home.service();
     let (code, _, err) = home.spot(&["up", "host3"]);
     assert!(code == 2 && err.contains("--yes"), "without a terminal it needs --yes: {code}: {err}");

@@ -150,7 +150,7 @@ pub const FILE: Section = Section {
         key("standalone", Flag, "`false`", "Set this if spot manages a single host that is not in a cluster. spot then powers it off without a check of the quorum.").restart(),
         key("ca", PATH, "", "The cluster's certificate authority, a copy of `/etc/pve/pve-root-ca.pem`. Hosts then need no `pins`."),
         key("token", Keys(&TOKEN), REQUIRED, "The API token of PVE. `spot rights` prints the commands that create it."),
-        key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. In `act` it switches hosts and moves guests by itself. `rehearse` means the same as `dry-run`."),
+        key("mode", Words(&["dry-run", "act"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. In `act` it switches hosts and moves guests by itself."),
         key("here", Either(&[Text("host"), Text("`outside`"), Keys(&HERE)]), "", "Where spot itself runs, so that it never powers off its own machine. Without this key nothing is powered off."),
         key("state", PATH, "`/var/lib/spot`", "The directory of the journal, on a local disk.").restart(),
         key("socket", PATH, "`/run/spot/spot.sock`", "The socket by which commands reach the service.").restart(),
