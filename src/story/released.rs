@@ -492,9 +492,8 @@ fn the_missed_sleeps_and_hook_times_of_version_0_11_0_are_kept() {
     let (status, ledger) = reopen_with_commit("10-sleeps", "f48e729b6023");
     let hooks = |name: &str| &ledger.host(&name.into()).hooks;
 
-    let on = ["host2 is awake: window", "filer is awake: storage"];
+    let on = ["host2 is awake: window"];
     assert_in_force(on.into_iter(), &status, &ledger);
-    assert!(hooks("filer").left_mounted);
     assert_eq!(hooks("host4").longest_run("unlock"), Some(Duration::from_secs(245)));
 
     let since = "2030-01-07T13:20:00.07832396Z";

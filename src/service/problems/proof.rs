@@ -249,7 +249,6 @@ pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
         (BlockCode::BackupMissed, Question::BackupJobs),
         (BlockCode::BackupMissed, Question::Storages),
         (BlockCode::NoBackupJob, Question::BackupJobs),
-        (BlockCode::StorageUndeclared, Question::Storages),
     ];
 
     sources
