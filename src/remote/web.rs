@@ -413,7 +413,7 @@ impl Web {
             .route("/metrics", get(metrics::metrics))
             .route("/hooks/policies", post(hooks::policies).layer(push_limit))
             .route("/host/{name}", get(host::page))
-            .route("/undertaking/{id}", get(history::operation))
+            .route("/action/{id}", get(history::operation))
             .route("/week", get(week::page))
             .route("/history", get(history::page))
             .merge(actions::routes())

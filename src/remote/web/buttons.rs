@@ -47,12 +47,12 @@ impl HostAction {
         match self {
             HostAction::Up => "up",
             HostAction::Down => "down",
-            HostAction::Drain => "empty",
+            HostAction::Drain => "drain",
             HostAction::Undrain => "undrain",
             HostAction::Release => "release",
-            HostAction::TestWake => "prove",
+            HostAction::TestWake => "test-wake",
             HostAction::Freeze => "freeze",
-            HostAction::Unfreeze => "thaw",
+            HostAction::Unfreeze => "unfreeze",
             HostAction::Undo => "undo",
         }
     }

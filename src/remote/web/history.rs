@@ -1,4 +1,4 @@
-//! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
+//! `GET /history` with search and pages, and `GET /action/N`: what happened, when, and why.
 
 mod icons;
 
@@ -192,7 +192,7 @@ pub(super) struct PagingQuery {
     before: String,
 }
 
-/// `GET /undertaking/N`
+/// `GET /action/N`
 pub(super) async fn operation(
     State(web): State<Web>,
     headers: HeaderMap,
@@ -250,14 +250,14 @@ pub(super) async fn operation(
             (search_reach(&ctx, &found))
         }
         nav.pages aria-label="Pages of what happened" {
-            @if before.is_some() { a.button href={ "/undertaking/" (id) } { "Newest" } }
+            @if before.is_some() { a.button href={ "/action/" (id) } { "Newest" } }
             // One search reads only a limited part of the journal.
             @if let Some(older) = older {
-                a.button href={ "/undertaking/" (id) "?before=" (older) } { "Older" }
+                a.button href={ "/action/" (id) "?before=" (older) } { "Older" }
             }
         }
     };
-    ctx.draw(&format!("Action #{id}"), "/undertaking", &body)
+    ctx.draw(&format!("Action #{id}"), "/action", &body)
 }
 
 /// Entries as rows, with a heading for each day.
@@ -309,7 +309,7 @@ fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize, detail: Detail) -
                 (ctx.sentence_naming(&entry.shown(&ctx.local.zone, ctx.guest_names()), &names_in(entry)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if detail != Detail::OneAction && let Some(id) = entry.operation {
-                    " " a.number href={ "/undertaking/" (id) }
+                    " " a.number href={ "/action/" (id) }
                         aria-label={ "action " (id) } { "#" (id) }
                 }
             }

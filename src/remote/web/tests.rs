@@ -243,7 +243,7 @@ fn a_hostile_name_is_escaped_on_every_page() {
             format!("/host/{host}"),
             format!("/host/{script}"),
             "/week".into(),
-            "/undertaking/7".into(),
+            "/action/7".into(),
             format!("/history?words={script}&host={script}&before={script}"),
             format!("/{script}"),
         ] {
@@ -360,7 +360,7 @@ fn only_forms_of_the_same_session_are_accepted() {
         assert_eq!(by, "anna (at the page)");
 
         let (shown, (command, _)) =
-            tokio::join!(other.get("/ask/thaw/host1", &cookie), answered(&mut fixture));
+            tokio::join!(other.get("/ask/unfreeze/host1", &cookie), answered(&mut fixture));
         assert!(matches!(command, Command::Preview { .. }) && shown.body.contains("So it would"));
 
         assert_eq!(fixture.post("/logout", &cookie, "form=").await.status, 403);
@@ -560,7 +560,7 @@ fn a_scraper_with_an_old_password_locks_out_no_user() {
 fn a_private_page_shows_nothing_before_the_login() {
     inside(async {
         let fixture = fixture("host1", true, true);
-        for path in ["/", "/host/host1", "/history", "/undertaking/7", "/ask/down/host1"] {
+        for path in ["/", "/host/host1", "/history", "/action/7", "/ask/down/host1"] {
             let Answer { status, body, .. } = fixture.get(path, "").await;
             assert_eq!(status, 401, "{path}");
             assert!(body.contains("Password") && !body.contains("host1"), "{path}: {body}");
@@ -679,7 +679,7 @@ fn requests_that_are_too_large_too_long_or_misdirected_are_refused() {
 
         assert_eq!(fixture.get("/nowhere", "").await.status, 404);
         assert_eq!(fixture.get("/host/host9", "").await.status, 404);
-        assert_eq!(fixture.get("/undertaking/x", "").await.status, 400);
+        assert_eq!(fixture.get("/action/x", "").await.status, 400);
         assert_eq!(fixture.post("/", "", "").await.status, 405);
 
         let (cookie, _) = fixture.logged_in().await;
@@ -743,8 +743,8 @@ fn an_old_operation_is_found_by_an_extended_search() {
         };
         let fixture = fixture_with("host1", false, false, Arc::new(search));
 
-        let newest = fixture.get("/undertaking/7", "").await.body;
-        let older_page = "/undertaking/7?before=4321";
+        let newest = fixture.get("/action/7", "").await.body;
+        let older_page = "/action/7?before=4321";
         assert!(newest.contains(&format!("href=\"{older_page}\"")), "{newest}");
         assert!(!newest.contains("long ago") && newest.contains("Searched back to"));
 
@@ -753,7 +753,7 @@ fn an_old_operation_is_found_by_an_extended_search() {
 
         let older = fixture.get(older_page, "").await.body;
         assert!(older.contains("Of long ago.") && !older.contains("?before="), "{older}");
-        assert!(older.contains("href=\"/undertaking/7\""), "and back: {older}");
+        assert!(older.contains("href=\"/action/7\""), "and back: {older}");
     });
 }
 

@@ -22,7 +22,7 @@ pub(super) fn row(
     html! {
         li.move {
             p {
-                a href={ "/undertaking/" (operation.id) } { (ctx.purpose(&operation.purpose)) }
+                a href={ "/action/" (operation.id) } { (ctx.purpose(&operation.purpose)) }
                 span.dim { " since " (ctx.when(operation.since)) }
             }
             @if let Some(host) = host {

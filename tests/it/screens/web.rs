@@ -60,14 +60,14 @@ fn the_confirmation_for_a_host_whose_vote_is_needed() {
 fn nothing_is_said_to_have_happened_before_it_has() {
     let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
     scene.at("Mon 19:00", "host2 is on for the evening");
-    confirmation(&mut scene, "/ask/empty/host2");
+    confirmation(&mut scene, "/ask/drain/host2");
     scene.spot("drain host2 --no-wait");
     scene.spot("drain host2 --no-wait");
 
     scene.at("Mon 19:30", "its guests have left");
     confirmation(&mut scene, "/ask/undrain/host2");
     scene.spot("freeze host2");
-    confirmation(&mut scene, "/ask/thaw/host2");
+    confirmation(&mut scene, "/ask/unfreeze/host2");
     scene.matches("web-future-tense");
 }
 
@@ -226,16 +226,13 @@ events:
 
     // The actions that took host2 off are the last ones before the crash.
     let steps = load(&mut scene, "/history?host=host2&steps=on");
-    let mut actions: Vec<&str> = steps
-        .split("href=\"/undertaking/")
-        .skip(1)
-        .filter_map(|rest| rest.split('"').next())
-        .collect();
+    let mut actions: Vec<&str> =
+        steps.split("href=\"/action/").skip(1).filter_map(|rest| rest.split('"').next()).collect();
     actions.dedup();
     for id in actions[..2].iter().rev() {
-        let page = load(&mut scene, &format!("/undertaking/{id}"));
+        let page = load(&mut scene, &format!("/action/{id}"));
         let main = &page[page.find("<h1").expect(&page)..page.rfind("</main>").expect(&page)];
-        scene.write(&format!("GET /undertaking/{id}\n{}", text_of(main)));
+        scene.write(&format!("GET /action/{id}\n{}", text_of(main)));
     }
     scene.matches("web-history");
 }

@@ -402,7 +402,7 @@ paths:
         - { name: host, in: query, description: Only entries about this host., schema: { type: string } }
         - &before { name: before, in: query, description: Only entries before this one., schema: { type: integer } }
       responses: *shown
-  /undertaking/{id}:
+  /action/{id}:
     get:
       tags: [page]
       summary: All history entries of one wake, migration or power-off.
@@ -432,7 +432,7 @@ paths:
         in: path
         required: true
         description: The action.
-        schema: { enum: [up, down, undo, release, empty, undrain, freeze, thaw, prove, guest, release-guest, stop-guest, book-on, book-off, cancel] }
+        schema: { enum: [up, down, undo, release, drain, undrain, freeze, unfreeze, test-wake, guest, release-guest, stop-guest, book-on, book-off, cancel] }
       - { name: host, in: path, required: true, description: "A host, or the guest of an action for guests.", schema: { type: string } }
     get:
       tags: [page]
