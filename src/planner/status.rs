@@ -1,8 +1,8 @@
 //! The status published after each turn, which the command line, the web page and the metrics show.
 //!
-//! All of them read one document, so they show the same sentences. Its JSON is a stable interface
-//! for scripts: `version` is 1, instants are RFC 3339 in UTC, durations are whole seconds, and
-//! unknown values are `null`, never 0. Fields may be added, never renamed.
+//! All of them read one document, so they show the same sentences. Scripts read its JSON: `version` is
+//! 1, instants are RFC 3339 in UTC, durations are whole seconds, and unknown values are `null`,
+//! never 0. The changelog lists each field that is renamed or removed.
 
 mod agenda;
 mod backup_runs;

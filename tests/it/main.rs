@@ -27,7 +27,6 @@ mod policies;
 mod prices;
 mod recorded;
 mod reference;
-mod released_fields;
 mod replication;
 mod screens;
 mod secrets;

@@ -183,7 +183,6 @@ impl GuestLeaseView {
 
 /// A guest that cannot migrate, and what will happen to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "ForecastView")] // its name in the released schemas
 pub struct ImmobileGuestView {
     pub guest: Vmid,
     pub host: HostName,

@@ -8,7 +8,7 @@ info:
     /api/v1 need a token from `page.tokens`. The history and the status show the token's name
     as the author of a command.
     Options may be given in the query, as a form or as a JSON object. An unknown option is refused.
-    Later versions may add fields to the responses, but never rename one.
+    Later versions may add fields to the responses. The changelog lists each one that is renamed or removed.
   license: { name: MIT OR Apache-2.0, identifier: MIT OR Apache-2.0 }
 tags:
   - { name: reading, description: These routes return the same JSON that the commands print with `--json`. }
