@@ -61,7 +61,5 @@ pub async fn query_service<D: DeserializeOwned>(
 ) -> anyhow::Result<Option<D>> {
     let Some(mut client) = connect_service(service).await? else { return Ok(None) };
     let document = client.query(query).await.map_err(with_remedy)?;
-    Ok(Some(serde_json::from_value(document).map_err(|error| {
-        anyhow::anyhow!("the service is of another version ({error}); restart it")
-    })?))
+    Ok(Some(serde_json::from_value(document)?))
 }

@@ -12,6 +12,6 @@ pub const ROWS: &[Row] = &[
     (
         "not_understood",
         "the request is not understood: {why}",
-        r#"one JSON line such as {"v":1,"look":{"at":"status"}}"#,
+        "use the `spot` command, or the HTTP API",
     ),
 ];

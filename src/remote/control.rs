@@ -1,19 +1,20 @@
 //! The socket by which the command line asks the service.
 //!
 //! A Unix socket with mode 0660. The kernel reports the user of each peer, and the journal records
-//! it. One JSON line is a request, one JSON line the answer, both with `"v": 1`:
+//! it. One JSON line is a request, and one JSON line the answer. Both have the version of their
+//! program as `"v"`, and each side refuses any other than its own:
 //!
 //! ```text
-//! {"v":1,"ask":{"want":"up","hosts":["host3"],"for_seconds":14400}}
-//!     {"v":1,"answered":{"said":"taken","sentences":[…]}}
-//! {"v":1,"look":{"at":"status"}}
-//!     {"v":1,"seen":{…}}
-//! {"v":1,"follow":true}
-//!     {"v":1,"status":{…}} and {"v":1,"entry":{…}} until closed
-//! {"v":1,"upkeep":{"do":"reload"}}
-//!     {"v":1,"seen":…}, only at the socket
+//! {"v":…,"command":{"want":"up","hosts":["host3"],"for_seconds":14400}}
+//!     {"v":…,"command_reply":{"said":"accepted","sentences":[…]}}
+//! {"v":…,"query":{"at":"status"}}
+//!     {"v":…,"query_result":{…}}
+//! {"v":…,"follow":true}
+//!     {"v":…,"status":{…}} and {"v":…,"entry":{…}} until closed
+//! {"v":…,"admin":{"do":"reload"}}
+//!     {"v":…,"query_result":…}, only at the socket
 //! anything else
-//!     {"v":1,"error":{"sentence":…,"remedy":…}}
+//!     {"v":…,"error":{"sentence":…,"remedy":…}}
 //! ```
 //!
 //! The HTTP API carries the same lines, for a command line on another machine.
@@ -41,8 +42,8 @@ use spot_model::HostName;
 use spot_planner::status::{EntryView, ServiceTrouble, Status};
 use spot_service::{Command, CommandReply};
 
-/// The protocol's version; a request with another one is refused.
-pub const VERSION: u32 = 1;
+/// The version of this program. The protocol may change with every release.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The longest request.
 const LINE_BYTES: usize = 64 * 1024;
 /// The most connections, including followers. At the limit, a new one replaces the one that has
@@ -52,7 +53,7 @@ const MAX_CONNECTIONS: usize = 32;
 /// A message from a peer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ClientEnvelope {
-    pub v: u32,
+    pub v: String,
     #[serde(flatten)]
     pub what: ClientMessage,
     /// The user has confirmed the request: needed in dry-run mode, and to end leases of others.
@@ -63,12 +64,9 @@ pub struct ClientEnvelope {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ClientMessage {
-    #[serde(rename = "ask")]
     Command(Command),
-    #[serde(rename = "look")]
     Query(Query),
     Follow(bool),
-    #[serde(rename = "upkeep")]
     Admin(Admin),
 }
 
@@ -122,21 +120,58 @@ impl Query {
 /// A message from the service.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ServerEnvelope {
-    pub v: u32,
+    pub v: String,
     #[serde(flatten)]
     pub what: ServerMessage,
+}
+
+impl From<ServerMessage> for ServerEnvelope {
+    fn from(what: ServerMessage) -> ServerEnvelope {
+        ServerEnvelope { v: VERSION.to_owned(), what }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ServerMessage {
-    #[serde(rename = "answered")]
     CommandReply(CommandReply),
-    #[serde(rename = "seen")]
     QueryResult(serde_json::Value),
     Status(Box<Status>),
     Entry(EntryView),
     Error(ServiceTrouble),
+}
+
+/// The part of a line that can be read whichever version has sent it.
+#[derive(Deserialize)]
+struct Versioned {
+    v: serde_json::Value,
+}
+
+impl Versioned {
+    fn ensure_same_version(&self) -> Result<(), ServiceTrouble> {
+        if self.v == VERSION {
+            return Ok(());
+        }
+        Err(ServiceTrouble {
+            sentence: "the command and the service are of different versions".to_owned(),
+            remedy:
+                "restart the service after an upgrade; with SPOT_URL, install the same version \
+                     on both machines"
+                    .to_owned(),
+        })
+    }
+}
+
+/// Reads one line of the service. An error that the service has sent is returned as such.
+fn parse_response(line: &str) -> Result<ServerMessage, ControlError> {
+    let unexpected = |fault: serde_json::Error| ControlError::Unexpected(fault.to_string());
+    let versioned: Versioned = serde_json::from_str(line).map_err(unexpected)?;
+    versioned.ensure_same_version().map_err(ControlError::Refused)?;
+
+    match serde_json::from_str::<ServerEnvelope>(line).map_err(unexpected)?.what {
+        ServerMessage::Error(trouble) => Err(ControlError::Refused(trouble)),
+        message => Ok(message),
+    }
 }
 
 /// A message to a follower.
@@ -169,7 +204,7 @@ pub enum ControlError {
     TimedOut,
     #[error("talking to the service")]
     Broken(#[source] std::io::Error),
-    #[error("the service sent a response that this version does not understand: {0}")]
+    #[error("the service sent a response that is not understood: {0}")]
     Unexpected(String),
     /// The service refused the request and gave a reason.
     #[error("{}", .0.sentence)]
@@ -184,12 +219,10 @@ impl ControlError {
             ControlError::Forbidden { .. } => {
                 "run the command as root, or as a member of the socket's group".into()
             }
-            ControlError::Closed | ControlError::TimedOut | ControlError::Broken(_) => {
-                "`journalctl -u spot` shows why".into()
-            }
-            ControlError::Unexpected(_) => {
-                "the command and the service are of different versions: restart the service".into()
-            }
+            ControlError::Closed
+            | ControlError::TimedOut
+            | ControlError::Broken(_)
+            | ControlError::Unexpected(_) => "`journalctl -u spot` shows why".into(),
             ControlError::Refused(trouble) => trouble.remedy.clone(),
         }
     }

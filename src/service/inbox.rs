@@ -103,7 +103,6 @@ pub enum Command {
         shown: BTreeSet<String>,
     },
     /// Drains a host and keeps it on until the drain ends.
-    #[serde(rename = "empty")]
     Drain {
         host: HostName,
         #[serde(default, skip_serializing_if = "is_false")]
@@ -133,12 +132,10 @@ pub enum Command {
     Freeze {
         host: HostName,
     },
-    #[serde(rename = "thaw")]
     Unfreeze {
         host: HostName,
     },
     /// One supervised power-off and wake.
-    #[serde(rename = "prove")]
     TestWake {
         host: HostName,
     },
@@ -281,7 +278,6 @@ fn is_false(flag: &bool) -> bool {
 #[serde(tag = "said", rename_all = "snake_case")]
 pub enum CommandReply {
     /// Journaled; one sentence for each host, and one for each further thing worth knowing.
-    #[serde(rename = "taken")]
     Accepted {
         sentences: Vec<Text>,
         /// The commands in the status that show how far it is; none if it took effect at once.
@@ -299,7 +295,6 @@ pub enum CommandReply {
     },
     /// The reply to a [`Command::Preview`]: the sentences, the effects on the guests of each host
     /// that would go off or be drained, and the resulting plan.
-    #[serde(rename = "shown")]
     Preview {
         sentences: Vec<Text>,
         /// The sentences that name other users who need the host.

@@ -10,6 +10,7 @@ use std::path::Path;
 
 use client::{ANNA, CI, Client, PASSWORD, READER};
 use serde_json::{Value, json};
+use spot_remote::control::VERSION;
 use spot_testkit::running::Running;
 
 fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
@@ -100,7 +101,8 @@ fn by_default_a_monitor_without_a_token_learns_only_the_status_of_ok() {
 fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
     let api = Client::start();
     let up = "/api/v1/hosts/host3/up";
-    let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
+    let ask = &json!({ "v": VERSION, "command": { "want": "up", "hosts": ["host3"] } }).to_string();
+    let reload = &json!({ "v": VERSION, "admin": { "do": "reload" } }).to_string();
     let large = "x".repeat(64 * 1024 + 1);
 
     for (path, token, body, status, why) in [
@@ -110,7 +112,7 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
         (up, READER, "", 403, "dashboard may only read"),
         ("/api/v1/control", READER, ask, 403, "dashboard may only read"),
         ("/api/v1/control", ANNA, "{}", 400, "not understood"),
-        ("/api/v1/control", ANNA, r#"{"v":1,"upkeep":{"do":"reload"}}"#, 403, "local socket"),
+        ("/api/v1/control", ANNA, reload, 403, "local socket"),
         (up, ANNA, "fro=4h", 400, "`fro` is not an option"),
         (up, ANNA, "for=soon", 400, "`for` has an invalid value"),
         (up, ANNA, r#"{"until":"teatime"}"#, 400, "`until` has an invalid value"),
@@ -144,26 +146,30 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
 fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
     let api = Client::start();
     let control = |token, what: Value| {
-        let mut request = json!({ "v": 1 });
+        let mut request = json!({ "v": VERSION });
         request.as_object_mut().expect("an object").extend(what.as_object().expect("one").clone());
         api.send("post", "/api/v1/control", token, &request.to_string())
     };
 
     for time in ["9999-12-30T00:00:00Z", "9999-12-30T22:00:00Z", "-009999-01-02T02:00:00Z"] {
         let agenda =
-            control(READER, json!({ "look": { "at": "agenda", "days": 7, "from": time } }));
+            control(READER, json!({ "query": { "at": "agenda", "days": 7, "from": time } }));
         assert!(agenda.status == 400 && agenda.body.contains("1970 to 8999"), "{}", agenda.body);
 
-        let history = json!({ "look": { "at": "history", "since": time, "limit": u32::MAX } });
+        let history = json!({ "query": { "at": "history", "since": time, "limit": u32::MAX } });
         assert_eq!(control(READER, history).status, 200);
         for want in ["up", "down"] {
-            let ask = json!({ "ask": { "want": want, "hosts": ["host3"], "until": time } });
-            assert_eq!(control(ANNA, ask).json()["answered"]["said"], "refused", "{want} {time}");
+            let ask = json!({ "command": { "want": want, "hosts": ["host3"], "until": time } });
+            assert_eq!(
+                control(ANNA, ask).json()["command_reply"]["said"],
+                "refused",
+                "{want} {time}"
+            );
         }
     }
 
     let last = json!({ "at": "agenda", "days": u32::MAX, "from": "8999-12-31T00:00:00Z" });
-    assert_eq!(control(READER, json!({ "look": last })).json()["seen"]["days"], 400);
+    assert_eq!(control(READER, json!({ "query": last })).json()["query_result"]["days"], 400);
 
     for options in ["from=9999-12-30T21:59:00Z&until=18:00", "from=9999-12-30T21:59:00Z&for=1h"] {
         let answer = api.send("post", "/api/v1/hosts/host3/up", ANNA, options);
@@ -193,7 +199,7 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     assert_eq!(post("hosts/host2/down", ANNA, "").status, 428);
     assert_eq!(holders(&api, "host2"), ["ci"]);
     // A guest that cannot leave keeps host2 on, whoever asks.
-    assert_eq!(post("hosts/host2/down?yes&wait=1s", ANNA, "").json()["said"], "taken");
+    assert_eq!(post("hosts/host2/down?yes&wait=1s", ANNA, "").json()["said"], "accepted");
     assert_eq!(holders(&api, "host2"), [""; 0]);
     assert_eq!(api.laptop(ANNA, &["undo", "host2"]).0, 0);
     assert_eq!(holders(&api, "host2"), ["ci"]);
@@ -230,7 +236,7 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     let bookings = || api.get("/api/v1/status", READER).json()["bookings"].clone();
     let holiday = "hosts/host3/down?from=2026-12-24&until=2027-01-04";
 
-    assert_eq!(post(&format!("{holiday}&preview"), ANNA).json()["said"], "shown");
+    assert_eq!(post(&format!("{holiday}&preview"), ANNA).json()["said"], "preview");
     assert_eq!(post("hosts/host3/down?from=2026-01-01&for=1h", ANNA).status, 400);
     assert_eq!(post("hosts/host3/down?from=2026-12-24&until=2026-12-20", ANNA).status, 400);
     assert_eq!(post("hosts/host3/down?from=2026-12-24", ANNA).status, 409);

@@ -1,11 +1,10 @@
-//! The names under which released versions wrote journals and sent commands must stay readable,
+//! The names under which released versions wrote journals must stay readable,
 //! whatever the variants are called in the code.
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use spot_model::request::Move;
 use spot_planner::ledger::{Entry, Wants};
-use spot_service::Command;
 
 const ENTRIES: &str = "\
     started stopped lease_granted lease_booked booking_ended lease_ended door_quiet \
@@ -19,7 +18,6 @@ const ENTRIES: &str = "\
     backup_over stop_failed sleep_declined rest_in_vain clock_stepped clock_settled \
     stranger_seen begun progress held hold_lifted refused policy_taken policy_refused \
     policies_unreached policies_reached";
-const COMMANDS: &str = "up down undo empty undrain release freeze thaw prove preview";
 const MOVES: &str = "wake empty rest place stop";
 const WANTS: &str = "awake rest";
 
@@ -36,7 +34,6 @@ fn unknown<T: DeserializeOwned>(names: &str, written: impl Fn(&str) -> Value) ->
 fn every_released_name_is_still_a_variant() {
     let none = Vec::<&str>::new();
     assert_eq!(unknown::<Entry>(ENTRIES, |name| json!({ "entry": name })), none);
-    assert_eq!(unknown::<Command>(COMMANDS, |name| json!({ "want": name })), none);
     assert_eq!(unknown::<Move>(MOVES, |name| json!({ name: null })), none);
     assert_eq!(unknown::<Wants>(WANTS, |name| json!(name)), none);
     assert_eq!(unknown::<Entry>("stopped nonsense", |name| json!({ "entry": name })), ["nonsense"]);

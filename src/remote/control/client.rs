@@ -11,8 +11,8 @@ use tokio::net::UnixStream;
 
 use super::remote::{RemoteAnswer, RemoteService};
 use super::{
-    Admin, ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope,
-    ServerMessage, VERSION,
+    Admin, ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerMessage, VERSION,
+    parse_response,
 };
 
 /// A turn takes up to 15 s (5 s to observe, 10 s for requests), and a request waits for the next
@@ -103,7 +103,7 @@ impl ControlClient {
     }
 
     async fn send(&mut self, what: ClientMessage, confirmed: bool) -> Result<(), ControlError> {
-        let envelope = ClientEnvelope { v: VERSION, what, confirmed };
+        let envelope = ClientEnvelope { v: VERSION.to_owned(), what, confirmed };
         let mut line = serde_json::to_string(&envelope).expect("our own words are always JSON");
         line.push('\n');
 
@@ -139,14 +139,7 @@ impl ControlClient {
                 None => None,
             },
         };
-        let Some(line) = line else { return Ok(None) };
-
-        let reply: ServerEnvelope = serde_json::from_str(&line)
-            .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
-        match reply.what {
-            ServerMessage::Error(trouble) => Err(ControlError::Refused(trouble)),
-            message => Ok(Some(message)),
-        }
+        line.as_deref().map(parse_response).transpose()
     }
 }
 
@@ -169,8 +162,8 @@ impl Subscription {
 
 fn unexpected(message: &ServerMessage) -> ControlError {
     let word = match message {
-        ServerMessage::CommandReply(_) => "answered",
-        ServerMessage::QueryResult(_) => "seen",
+        ServerMessage::CommandReply(_) => "command_reply",
+        ServerMessage::QueryResult(_) => "query_result",
         ServerMessage::Status(_) => "status",
         ServerMessage::Entry(_) => "entry",
         ServerMessage::Error(_) => "error",

@@ -11,7 +11,7 @@ use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_planner::status::ServiceTrouble;
 use url::{Host, Url};
 
-use super::{ControlError, ServerEnvelope, ServerMessage};
+use super::{ControlError, parse_response};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The service sends its status after every turn, twice a minute or more. A longer silence means
@@ -112,8 +112,7 @@ impl RemoteService {
                 format!(
                     "{url} responds with {status}, but the response does not come from spot's API"
                 ),
-                "check SPOT_URL, a proxy in front of the web UI, and that the service is not an \
-                 older version",
+                "check SPOT_URL, and any proxy in front of the web UI",
             )
         };
         if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
@@ -126,10 +125,8 @@ impl RemoteService {
         }
 
         let first_line = answer.next_line().await?.unwrap_or_default();
-        match serde_json::from_str(&first_line) {
-            Ok(ServerEnvelope { what: ServerMessage::Error(trouble), .. }) => {
-                Err(ControlError::Refused(trouble))
-            }
+        match parse_response(&first_line) {
+            Err(refusal @ ControlError::Refused(_)) => Err(refusal),
             Ok(_) | Err(_) => Err(not_from_spot()),
         }
     }

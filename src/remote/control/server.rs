@@ -21,7 +21,7 @@ use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use super::{
     Admin, AdminRequest, ClientEnvelope, ClientMessage, LINE_BYTES, MAX_CONNECTIONS, Query,
-    ServerEnvelope, ServerMessage, VERSION,
+    ServerEnvelope, ServerMessage, Versioned,
 };
 
 /// A peer that sends nothing for this long is disconnected.
@@ -517,20 +517,9 @@ async fn next_line(read: &mut BufReader<OwnedReadHalf>) -> io::Result<ReadLine> 
 
 /// Reads one request of a peer.
 pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
-    #[derive(serde::Deserialize)]
-    struct Versioned {
-        v: u32,
-    }
-
     let not_understood = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
     let versioned: Versioned = serde_json::from_slice(line).map_err(not_understood)?;
-    if versioned.v != VERSION {
-        return Err(trouble((
-            format!("this service speaks version {VERSION}, not {}", versioned.v),
-            "use the `spot` command of the service's own version, or restart the service"
-                .to_owned(),
-        )));
-    }
+    versioned.ensure_same_version()?;
 
     let request: ClientEnvelope = serde_json::from_slice(line).map_err(not_understood)?;
     // A command has limits of its own, which the service judges with the command.
@@ -547,7 +536,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
 }
 
 async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Result<()> {
-    let mut line = serde_json::to_vec(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
+    let mut line = serde_json::to_vec(&ServerEnvelope::from(what)).expect("always JSON");
     line.push(b'\n');
     match tokio::time::timeout(WRITE_WITHIN, write.write_all(&line)).await {
         Ok(written) => written,

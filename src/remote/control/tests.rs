@@ -215,23 +215,36 @@ async fn invalid_bytes_get_an_error_message() {
         (b"rm -rf /\n", "the request is not understood"),
         (b"\xff\xfe\x00\n", "the request is not understood"),
         (b"{}\n", "missing field `v`"),
-        (br#"{"v":2,"look":{"at":"status"}}"#, "speaks version 1, not 2"),
-        (br#"{"v":1}"#, "the request is not understood"),
-        (br#"{"v":1,"look":{"at":"the stars"}}"#, "unknown variant `the stars`"),
-        (br#"{"v":1,"ask":{"want":"power_off","host":"host1"}}"#, "unknown variant `power_off`"),
-        (br#"{"v":1,"ask":{"want":"freeze","host":"host3","by":"root"}}"#, "unknown field `by`"),
-        (br#"{"v":1,"ask":{"want":"up","hosts":["host3"],"for_seconds":-5}}"#, "invalid value"),
-        (br#"{"v":1,"follow":false}"#, "`follow` can only be true"),
+        (br#"{"v":"0.0.1","command":{"want":"freeze","host":"host3"}}"#, "different versions"),
+        (br#"{"v":1,"look":{"at":"status"}}"#, "different versions"),
+        (br#"{"v":"VERSION"}"#, "the request is not understood"),
+        (br#"{"v":"VERSION","query":{"at":"the stars"}}"#, "unknown variant `the stars`"),
+        (
+            br#"{"v":"VERSION","command":{"want":"power_off","host":"host1"}}"#,
+            "unknown variant `power_off`",
+        ),
+        (
+            br#"{"v":"VERSION","command":{"want":"freeze","host":"host3","by":"root"}}"#,
+            "unknown field `by`",
+        ),
+        (
+            br#"{"v":"VERSION","command":{"want":"up","hosts":["host3"],"for_seconds":-5}}"#,
+            "invalid value",
+        ),
+        (br#"{"v":"VERSION","follow":false}"#, "`follow` can only be true"),
     ] {
-        let mut bytes = bytes.to_vec();
+        let mut bytes = match str::from_utf8(bytes) {
+            Ok(text) => text.replace("VERSION", VERSION).into_bytes(),
+            Err(_) => bytes.to_vec(),
+        };
         bytes.push(b'\n');
         let line = send_raw(&fixture, &bytes).await;
-        assert!(line.starts_with(r#"{"v":1,"error":{"sentence":"#), "{line}");
+        assert!(line.starts_with(&format!(r#"{{"v":"{VERSION}","error":{{"sentence":"#)), "{line}");
         assert!(line.contains(expected), "{line}");
         assert!(line.contains(r#""remedy":"#), "{line}");
     }
 
-    let nested = r#"{"v":1,"look":"#.to_owned() + &"[".repeat(50_000) + "\n";
+    let nested = format!(r#"{{"v":"{VERSION}","query":"#) + &"[".repeat(50_000) + "\n";
     assert!(send_raw(&fixture, nested.as_bytes()).await.contains("is not understood"));
 }
 
@@ -246,12 +259,13 @@ async fn an_endless_line_is_cut_off() {
 async fn a_connection_continues_after_an_invalid_request() {
     let fixture = fixture();
     let mut stream = BufReader::new(UnixStream::connect(&fixture.path).await.unwrap());
-    let both = b"nonsense\n{\"v\":1,\"look\":{\"at\":\"plan\"}}\n";
-    stream.get_mut().write_all(both).await.unwrap();
+    let both =
+        format!("nonsense\n{}\n", serde_json::json!({ "v": VERSION, "query": { "at": "plan" } }));
+    stream.get_mut().write_all(both.as_bytes()).await.unwrap();
 
     let mut lines = stream.lines();
     assert!(lines.next_line().await.unwrap().unwrap().contains("error"));
-    assert!(lines.next_line().await.unwrap().unwrap().contains(r#""seen":{"#));
+    assert!(lines.next_line().await.unwrap().unwrap().contains(r#""query_result":{"#));
 }
 
 #[tokio::test]
@@ -357,4 +371,13 @@ async fn a_service_that_is_not_running_is_reported() {
         ControlClient::connect(&folder.path().join("spot.sock")).await.map(|_| ()).unwrap_err();
     assert!(matches!(refused, ControlError::NotRunning { .. }));
     assert_eq!(refused.remedy(), "start it: systemctl start spot");
+}
+
+#[test]
+fn a_response_of_another_version_is_refused_although_it_could_be_read() {
+    let response = |version| serde_json::json!({ "v": version, "query_result": 7 }).to_string();
+
+    assert_eq!(parse_response(&response(VERSION)).unwrap(), ServerMessage::QueryResult(7.into()));
+    let refusal = parse_response(&response("0.0.1")).unwrap_err();
+    assert!(refusal.to_string().contains("different versions"), "{refusal}");
 }

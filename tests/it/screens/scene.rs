@@ -19,8 +19,7 @@ use spot_model::Here;
 use spot_planner::status::{EntryView, Published};
 use spot_policy::text::{PolicyFile, render};
 use spot_remote::control::{
-    ClientMessage, CommandTracker, ControlServer, ServerEnvelope, ServerMessage, VERSION,
-    parse_request,
+    ClientMessage, CommandTracker, ControlServer, ServerEnvelope, ServerMessage, parse_request,
 };
 use spot_remote::notify::{Notice, due_notices};
 use spot_service::alerts::Severity;
@@ -353,7 +352,7 @@ fn read(file: &PolicyFile) -> Story {
 }
 
 fn send(mut stream: &UnixStream, what: ServerMessage) {
-    let line = serde_json::to_string(&ServerEnvelope { v: VERSION, what }).expect("JSON");
+    let line = serde_json::to_string(&ServerEnvelope::from(what)).expect("JSON");
     writeln!(stream, "{line}").expect("the program reads its responses");
 }
 

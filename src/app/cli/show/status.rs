@@ -159,7 +159,7 @@ fn other_blocks(status: &Status) -> Vec<BlockView> {
 /// What is wrong with the policy, the service or its configuration, unless a problem says so.
 fn warnings(console: &Console, status: &Status) -> String {
     let mut out = String::new();
-    // A status that was made without the service, or by an older one, lists no problems.
+    // A status that was made without the service lists no problems.
     if let Some(refused) = &status.policy.refused
         && !status.has_problem(BlockCode::PolicyRefused)
     {

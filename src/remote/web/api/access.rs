@@ -16,7 +16,7 @@ use spot_service::Command;
 use tokio::time::Instant;
 
 use super::Api;
-use crate::control::{ClientMessage, ServerEnvelope, ServerMessage, VERSION};
+use crate::control::{ClientMessage, ServerEnvelope, ServerMessage};
 use crate::web::{PeerAddress, Web, auth, real_time};
 
 /// Wrong tokens are logged this often at most, so that they cannot fill the log.
@@ -206,7 +206,7 @@ impl ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let envelope = ServerEnvelope { v: VERSION, what: ServerMessage::Error(self.trouble) };
+        let envelope = ServerEnvelope::from(ServerMessage::Error(self.trouble));
         let response = json(self.status, &envelope);
         if self.status == StatusCode::UNAUTHORIZED {
             auth::unauthorised(response)

@@ -121,7 +121,7 @@ paths:
         - &preview { $ref: "#/components/parameters/preview" }
         - &wait { $ref: "#/components/parameters/wait" }
       responses: &outcomes
-        "200": { $ref: "#/components/responses/Taken" }
+        "200": { $ref: "#/components/responses/Accepted" }
         "400": *malformed
         "401": *no-token
         "403": &read-only { $ref: "#/components/responses/ReadOnly" }
@@ -225,8 +225,8 @@ paths:
       tags: [commands]
       summary: The route through which the `spot` command controls the service when SPOT_URL is set.
       description: >-
-        A token that may only read can use `look` and `follow`. Scripts are better served by the
-        other routes.
+        A token that may only read can use `query` and `follow`. The format may change with every
+        version, so scripts should use the other routes.
       requestBody:
         required: true
         content:
@@ -235,9 +235,9 @@ paths:
               type: object
               required: [v]
               properties:
-                v: { const: 1 }
-                ask: { type: object, description: "A command, such as {\"want\":\"up\",\"hosts\":[\"host3\"]}." }
-                look: { type: object, description: "A document, such as {\"at\":\"status\"}." }
+                v: { type: string, description: The version of spot. Any other than that of the service is refused. }
+                command: { type: object, description: "A command, such as {\"want\":\"up\",\"hosts\":[\"host3\"]}." }
+                query: { type: object, description: "A document, such as {\"at\":\"status\"}." }
                 follow: { const: true }
                 confirmed: { type: boolean }
       responses:
@@ -249,7 +249,7 @@ paths:
                 type: object
                 required: [v]
                 additionalProperties: false
-                properties: { v: { const: 1 }, answered: { $ref: "#/components/schemas/Reply" }, seen: {} }
+                properties: { v: { type: string }, command_reply: { $ref: "#/components/schemas/Reply" }, query_result: {} }
             application/x-ndjson: {}
         "400": *malformed
         "401": *no-token
@@ -555,7 +555,7 @@ components:
       description: Answer only when it is done, or after this time, such as 10m; an hour at most.
       schema: { type: string }
   responses:
-    Taken:
+    Accepted:
       description: The command is in the journal, and with `wait` it is done; or this is its preview.
       content: &reply { application/json: { schema: { $ref: "#/components/schemas/Reply" } } }
     NotDone:
@@ -580,7 +580,7 @@ components:
       required: [v, error]
       additionalProperties: false
       properties:
-        v: { const: 1 }
+        v: { description: The version of spot., type: string }
         error:
           type: object
           required: [sentence, remedy]
@@ -591,16 +591,16 @@ components:
       required: [said]
       additionalProperties: false
       properties:
-        said: { enum: [taken, shown, refused, confirm] }
-        sentences: { description: "`taken` and `shown`: what is done.", type: array, items: { type: string } }
+        said: { enum: [accepted, preview, refused, confirm] }
+        sentences: { description: "`accepted` and `preview`: what is done.", type: array, items: { type: string } }
         follow: { description: The `id` of its commands in the status., type: array, items: { type: string } }
         commands: { $ref: "#/components/schemas/Status/properties/commands" }
         sentence: { description: "`refused` and `confirm`: the cause.", type: string }
         remedy: { description: "`refused`: what helps.", type: string }
-        others: { description: "`shown`: the sentences about other people's requests.", type: array, items: { type: string } }
-        plan: { description: "`shown`: the plan after the command.", $ref: "#/components/schemas/Plan" }
+        others: { description: "`preview`: the sentences about other people's requests.", type: array, items: { type: string } }
+        plan: { description: "`preview`: the plan after the command.", $ref: "#/components/schemas/Plan" }
         effects:
-          description: "`shown`: what becomes of the guests of each host that is emptied."
+          description: "`preview`: what becomes of the guests of each host that is emptied."
           type: array
           items:
             type: object

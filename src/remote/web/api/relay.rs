@@ -12,7 +12,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::access::{ApiCaller, ApiError, json};
 use super::body::ApiBody;
-use crate::control::{self, ClientMessage, EventFeed, ServerEnvelope, VERSION};
+use crate::control::{self, ClientMessage, EventFeed, ServerEnvelope};
 
 pub(super) async fn control(
     caller: ApiCaller,
@@ -22,7 +22,7 @@ pub(super) async fn control(
     let sent = control::parse_request(&body).map_err(malformed)?;
     if sent.what != ClientMessage::Follow(true) {
         let what = caller.ask(sent.what, sent.confirmed).await?;
-        return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
+        return Ok(json(StatusCode::OK, &ServerEnvelope::from(what)));
     }
 
     let Ok(slot) = caller.web.state.api_waiters.clone().try_acquire_owned() else {
@@ -46,6 +46,6 @@ async fn next_line(mut follower: Follower) -> Option<(Result<String, Infallible>
     if !follower.caller.still_valid() {
         return None;
     }
-    let line = serde_json::to_string(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
+    let line = serde_json::to_string(&ServerEnvelope::from(what)).expect("always JSON");
     Some((Ok(line + "\n"), follower))
 }
