@@ -12,8 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::HostName;
-use spot_model::operation::{OperationEvent, OperationId, OperationStage, Outcome};
-use spot_model::request::{Request, RequestResult};
+use spot_model::operation::OperationId;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
@@ -51,33 +50,8 @@ pub fn entry_view(stored: &StoredEntry) -> EntryView {
             | Entry::QuorumChecked { id, .. } => Some(id),
             _ => None,
         },
-        is_receipt: matches!(&stored.entry, Entry::Progress { event, .. } if is_receipt(event)),
-        restates_purpose: restates_purpose(&stored.entry),
         source: Some(Box::new(stored.entry.clone())),
     }
-}
-
-fn is_receipt(event: &OperationEvent) -> bool {
-    matches!(
-        event,
-        OperationEvent::Answered { answer: RequestResult::Accepted { .. }, .. }
-            | OperationEvent::Settled { outcome: Outcome::Effective, .. }
-            | OperationEvent::Ended { stage: OperationStage::Done, .. }
-    )
-}
-
-/// Only a power-off has a request that equals its purpose. If the quorum was checked by configured
-/// votes, the request says that too.
-fn restates_purpose(entry: &Entry) -> bool {
-    let Entry::Progress { event, .. } = entry else { return false };
-    matches!(
-        event,
-        OperationEvent::Intended {
-            request: Request::PowerOff { .. },
-            by_configured_votes: false,
-            ..
-        }
-    )
 }
 
 /// Which part of the history is wanted.

@@ -28,13 +28,6 @@ pub struct EntryView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "undertaking")]
     pub operation: Option<OperationId>,
-    /// The entry says only that a request was accepted, or that it is done. Command lines up to
-    /// 0.8.0 select their rows by this and by `restates_purpose`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_receipt: bool,
-    /// The entry is a request that says nothing beyond the purpose of its operation.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub restates_purpose: bool,
     /// The entry itself, for an interface that needs more than its sentence. It is known only in
     /// the service's process, and so is what the methods derive from it.
     #[serde(skip)]

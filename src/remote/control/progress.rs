@@ -330,8 +330,6 @@ mod tests {
                 guest,
                 moved,
                 operation: None,
-                is_receipt: false,
-                restates_purpose: false,
                 source: None,
             };
             assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");

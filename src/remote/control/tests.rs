@@ -40,8 +40,6 @@ fn entry(seq: u64) -> EntryView {
         guest: None,
         moved: None,
         operation: None,
-        is_receipt: false,
-        restates_purpose: false,
         source: None,
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use spot_model::operation::{OperationEvent, OperationStage, Outcome};
-use spot_model::request::{Move, Request};
+use spot_model::request::{Move, Request, RequestResult};
 use spot_planner::ledger::Entry;
 use spot_planner::status::EntryView;
 
@@ -36,12 +36,34 @@ pub fn action_rows(entries: &[EntryView]) -> Vec<EntryView> {
             OperationEvent::Settled { request_id, outcome: Outcome::Effective } if is_drain => {
                 requests.get(request_id).and_then(|request| result_of(request))
             }
-            _ if view.is_receipt || view.restates_purpose => None,
+            _ if is_receipt(event) || restates_purpose(event) => None,
             _ => Some(view.sentence.clone()),
         };
         rows.extend(sentence.map(|sentence| EntryView { sentence, ..view.clone() }));
     }
     rows
+}
+
+/// Whether the event says only that a request was accepted, or that it is done.
+fn is_receipt(event: &OperationEvent) -> bool {
+    matches!(
+        event,
+        OperationEvent::Answered { answer: RequestResult::Accepted { .. }, .. }
+            | OperationEvent::Settled { outcome: Outcome::Effective, .. }
+    )
+}
+
+/// Only a power-off has a request that equals its purpose. If the quorum was checked by configured
+/// votes, the request says that too.
+fn restates_purpose(event: &OperationEvent) -> bool {
+    matches!(
+        event,
+        OperationEvent::Intended {
+            request: Request::PowerOff { .. },
+            by_configured_votes: false,
+            ..
+        }
+    )
 }
 
 /// The state that a successful request leaves. A wake only sends packets, which proves nothing.
