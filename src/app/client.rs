@@ -43,15 +43,22 @@ pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(Strin
 }
 
 /// Adds the guests that the status leaves out, because they were never seen running.
-pub async fn add_stopped_guests(service: Target<'_>, status: &mut Status) {
-    // An older service refuses this query, and then only the guests of its status are known.
-    let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
-    for guest in stopped.ok().flatten().unwrap_or_default() {
+pub async fn add_stopped_guests(service: Target<'_>, status: &mut Status) -> anyhow::Result<()> {
+    let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await?;
+    for guest in stopped.unwrap_or_default() {
         // A guest that was stopped between the two queries is in both responses.
         if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
             status.guests.push(guest);
         }
     }
+    Ok(())
+}
+
+/// The status with all guests; `None` if no service answers. It is for callers that can do without.
+pub async fn status_with_all_guests(service: Target<'_>) -> Option<Status> {
+    let mut status = query_service(service, Query::Status).await.ok()??;
+    add_stopped_guests(service, &mut status).await.ok()?;
+    Some(status)
 }
 
 /// One document from the service; `None` if none runs.

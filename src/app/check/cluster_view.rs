@@ -10,7 +10,6 @@ use spot_planner::ledger::Ledger;
 use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::PveBackend;
-use spot_remote::control::Query;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::warnings;
@@ -87,7 +86,7 @@ impl ClusterView {
         let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         complete(config, policy, &mut seen);
 
-        let status = timeout(SERVICE_TIMEOUT, status_with_all_guests(config)).await;
+        let status = timeout(SERVICE_TIMEOUT, client::status_with_all_guests(config.into())).await;
         Ok(ClusterView::new(seen, status.ok().flatten().as_ref()).with_journal(config))
     }
 
@@ -111,7 +110,7 @@ impl ClusterView {
             connect::backend(&config, Some(policy), RealClock::trusted())?.only_reading();
         let (seen, fuller_status) = tokio::join!(
             observe_briefly(&mut backend, policy, deadline),
-            timeout_at(deadline, status_with_all_guests(&config)),
+            timeout_at(deadline, client::status_with_all_guests((&config).into())),
         );
 
         let mut seen = seen?;
@@ -183,11 +182,4 @@ fn quick_questions(
 fn complete(config: &Config, policy: &Policy, seen: &mut Observation) {
     config.machines.describe(seen);
     connect::complete_backup_jobs(config, Some(policy), seen);
-}
-
-/// `None` if no service answers.
-async fn status_with_all_guests(config: &Config) -> Option<Status> {
-    let mut status = client::query_service(config, Query::Status).await.ok()??;
-    client::add_stopped_guests(config.into(), &mut status).await;
-    Some(status)
 }

@@ -18,7 +18,7 @@ use spot_messages::Text;
 use spot_model::HostName;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{WeekPeriod, kind_name};
-use spot_planner::status::{Agenda, Status, WindowView};
+use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
 use spot_remote::control::Query;
 
@@ -114,8 +114,7 @@ async fn query_agenda(
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     let zone = service.zone();
-    if let Ok(Some(mut status)) = client::query_service::<Status>(service, Query::Status).await {
-        client::add_stopped_guests(service, &mut status).await;
+    if let Some(status) = client::status_with_all_guests(service).await {
         output::set_guest_names(status.guest_names());
     }
 

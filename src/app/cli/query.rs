@@ -21,7 +21,9 @@ use spot_service::journal::{HistoryFilter, Journal};
 
 use super::{HistoryArgs, StatusArgs, WhyArgs, narrow, show, watch};
 use crate::client::target::Target;
-use crate::client::{add_stopped_guests, query_service, unresponsive_service};
+use crate::client::{
+    add_stopped_guests, query_service, status_with_all_guests, unresponsive_service,
+};
 use crate::connect::{self, journal_error};
 use crate::terminal::output::{self, Console};
 use crate::terminal::{Exit, OutputArgs};
@@ -39,7 +41,7 @@ pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Ex
     if args.output.json {
         output::json(&narrow::to_host(status, args.host.as_ref())?)?;
     } else {
-        add_stopped_guests(service, &mut status).await;
+        add_stopped_guests(service, &mut status).await?;
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
         let status = narrow::to_host(status, args.host.as_ref())?;
         output::raw(show::status(&console, &status, args.detail()).as_bytes())?;
@@ -103,12 +105,9 @@ async fn why_guest(
     mut status: Status,
     args: &WhyArgs,
 ) -> anyhow::Result<Exit> {
-    add_stopped_guests(service, &mut status).await;
-    let templates = query_service::<Vec<GuestView>>(service, Query::Templates)
-        .await
-        .ok()
-        .flatten()
-        .unwrap_or_default();
+    add_stopped_guests(service, &mut status).await?;
+    let templates =
+        query_service::<Vec<GuestView>>(service, Query::Templates).await?.unwrap_or_default();
     super::why::guest(&status, &templates, args.host.as_str(), args.output)
 }
 
@@ -158,8 +157,7 @@ async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
 
 /// The names of guests, from the service or its journal; without them, numbers are shown.
 async fn fetch_guest_names(service: Target<'_>) -> GuestNames {
-    if let Ok(Some(mut status)) = query_service::<Status>(service, Query::Status).await {
-        add_stopped_guests(service, &mut status).await;
+    if let Some(status) = status_with_all_guests(service).await {
         return status.guest_names();
     }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
 use spot_planner::status::Status;
-use spot_remote::control::{FeedEvent, Query};
+use spot_remote::control::FeedEvent;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
@@ -133,10 +133,7 @@ pub async fn watch(target: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit
 /// The status as `spot status` shows it. That of the feed has no forecast and no stopped guests.
 async fn completed(target: Target<'_>, from_feed: Status) -> Status {
     // If the service has just ended, the feed reports that next.
-    let mut status =
-        client::query_service(target, Query::Status).await.ok().flatten().unwrap_or(from_feed);
-    client::add_stopped_guests(target, &mut status).await;
-    status
+    client::status_with_all_guests(target).await.unwrap_or(from_feed)
 }
 
 fn draw(status: &Status, detail: Detail) -> anyhow::Result<()> {

@@ -5,11 +5,9 @@
 use std::sync::OnceLock;
 
 use jiff::SignedDuration;
-use spot_planner::status::Status;
-use spot_remote::control::Query;
 
+use super::status_with_all_guests;
 use super::target::Target;
-use super::{add_stopped_guests, query_service};
 use crate::terminal::output;
 
 /// A smaller difference between the clocks may only be the age of the service's last poll.
@@ -24,15 +22,12 @@ pub fn clock_offset() -> SignedDuration {
 
 /// Asks the service for its time and its guests. If that fails, the command itself will say why.
 pub async fn adopt(service: Target<'_>) {
-    let Ok(Some(mut status)) = query_service::<Status>(service, Query::Status).await else {
-        return;
-    };
+    let Some(status) = status_with_all_guests(service).await else { return };
 
     let offset = status.at.duration_since(crate::now());
     if offset.abs() > MAX_STATUS_AGE {
         CLOCK_OFFSET.get_or_init(|| offset);
     }
 
-    add_stopped_guests(service, &mut status).await;
     output::set_guest_names(status.guest_names());
 }
