@@ -123,9 +123,6 @@ pub struct Status {
     /// Doors of `spot.yaml`; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub doors: Vec<DoorView>,
-    /// Leases that begin later; absent where there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub booked: Vec<WindowView>,
     /// The times in which hosts are booked to be on or off; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bookings: Vec<BookingView>,
@@ -334,7 +331,6 @@ impl Status {
             hosts,
             guests: guests(policy, seen, ledger, plan),
             doors: doors(policy, seen, ledger, plan),
-            booked: booked(ledger),
             bookings: BookingView::all(ledger),
             operations: operations(ledger, seen),
             commands: None,
@@ -404,16 +400,6 @@ impl From<&Blocked> for BlockView {
             until: blocked.until,
         }
     }
-}
-
-/// The leases that begin later, the first one first.
-pub fn booked(ledger: &Ledger) -> Vec<WindowView> {
-    let mut windows = Vec::new();
-    for (host, record) in &ledger.hosts {
-        windows.extend(record.bookings.iter().map(|lease| WindowView::booked(host, lease)));
-    }
-    windows.sort_by_key(|window| window.opens);
-    windows
 }
 
 pub fn mode_word(mode: Mode) -> ModeCode {

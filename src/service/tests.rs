@@ -528,9 +528,9 @@ async fn the_status_has_all_documented_fields() {
 
     let host = &status["hosts"][2];
     fields(host, &["name", "node", "tier", "state", "desired", "since", "reasons", "holds"]);
-    fields(host, &["lease", "leases", "guests"]);
+    fields(host, &["leases", "guests"]);
     fields(&host["reasons"][0], &["code", "sentence", "until"]);
-    assert_eq!(host["lease"]["wants"], "awake");
+    assert_eq!(host["leases"][0]["wants"], "awake");
     assert_eq!(status["undertakings"][0]["purpose"], "wake host3");
     fields(&status["undertakings"][0], &["id", "requests", "since"]);
 

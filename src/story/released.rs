@@ -559,7 +559,7 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         );
         lines.extend(host.frozen.then(|| format!("{name} is frozen")));
         lines.extend(host.draining.then(|| format!("{name} is drained")));
-        for lease in host.leases.iter().chain(&host.lease) {
+        for lease in &host.leases {
             let until = lease.until.map_or("none".into(), |until| until.to_string());
             let guest = lease.guest.map_or(String::new(), |guest| format!(", guest {guest}"));
             let because = lease.because.as_ref().map_or(String::new(), |why| format!(": {why}"));

@@ -209,8 +209,8 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
         assert_eq!(post("hosts/host3/release", CI, "").status, 200);
     }
     assert_eq!(holders(&api, "host3"), [""; 0]);
-    let booked = &api.get("/api/v1/status", CI).json()["booked"][0];
-    assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
+    let booked = &api.get("/api/v1/status", CI).json()["bookings"][0];
+    assert_eq!(booked["until"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
 
     // The page warns of the sentences in `others`.
     let shown = post("hosts/host3/release?preview", ANNA, "").json();

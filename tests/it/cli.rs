@@ -189,7 +189,7 @@ fn a_host_is_woken_and_powered_off_by_commands() {
         .find(|host| host["name"] == "host3")
         .expect("host3");
     assert_eq!((&host3["state"], &host3["desired"]), (&"awake".into(), &"awake".into()));
-    assert_eq!(host3["lease"]["because"], "a test");
+    assert_eq!(host3["leases"][0]["because"], "a test");
     assert_eq!(host3["guests"], serde_json::json!([201]));
 
     // In the first minutes the safety check waits until corosync.conf has been unchanged for long
@@ -217,12 +217,12 @@ fn a_lease_is_booked_for_later_and_released() {
     assert_eq!(code, 0, "{out}{err}");
     let status = home.json(&["status", "--json"]);
     Shape::named("status").holds(&status);
-    let time = |edge: &str| status["booked"][0][edge].as_str()?.parse::<jiff::Timestamp>().ok();
-    let (opens, closes) = time("opens").zip(time("closes")).expect("it is booked");
+    let time = |edge: &str| status["bookings"][0][edge].as_str()?.parse::<jiff::Timestamp>().ok();
+    let (opens, closes) = time("from").zip(time("until")).expect("it is booked");
     assert_eq!(closes.duration_since(opens).as_hours(), 2, "it ends on the next day");
 
     assert_eq!(home.spot(&["release", "host3"]).0, 0);
-    assert!(home.json(&["status", "--json"])["booked"][0].is_null());
+    assert!(home.json(&["status", "--json"])["bookings"][0].is_null());
 }
 
 #[test]
@@ -247,7 +247,7 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
 
     assert_eq!(home.spot(&["undrain", "host3"]).0, 0);
     assert_eq!(
-        (&host3()["emptying"], &host3()["lease"]["wants"]),
+        (&host3()["emptying"], &host3()["leases"][0]["wants"]),
         (&false.into(), &"awake".into())
     );
 
@@ -436,7 +436,7 @@ fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
     journal.record(at, &[lease("host2"), lease("host3"), shut]).expect("written");
     drop(journal);
 
-    let holder = |host| home.json(&["why", host, "--json"])["host"]["lease"]["by"].clone();
+    let holder = |host| home.json(&["why", host, "--json"])["host"]["leases"][0]["by"].clone();
     assert_eq!([holder("host2"), holder("host3")], ["anna".into(), Value::Null]);
 }
 

@@ -39,7 +39,7 @@ fn ntfy_delivers_a_notification_whose_button_works_once() {
     assert_eq!(button["action"], "http");
 
     assert_eq!(press(&button), 200);
-    assert_eq!(lab.host("host3")["lease"]["by"], "the notification link");
+    assert_eq!(lab.host("host3")["leases"][0]["by"], "the notification link");
     assert_eq!(press(&button), 410);
 }
 

@@ -298,7 +298,7 @@ pub fn is_idle(published: &Published) -> bool {
     let Published { status, plan, .. } = published;
     let settled = |host: &HostView| {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
-        host.lease.is_none() && !ends && !undone(host) && !host.state.is_in_transition()
+        host.leases.is_empty() && !ends && !undone(host) && !host.state.is_in_transition()
     };
 
     status.operations.is_empty()

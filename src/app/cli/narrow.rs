@@ -26,7 +26,6 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
     });
 
     status.doors.retain(|door| door.host.as_ref() == Some(host));
-    status.booked.retain(|booked| booked.host == *host);
     status.bookings.retain(|booking| booking.host == *host);
     status.operations.retain(|operation| operation.host == *host);
     if let Some(commands) = &mut status.commands {

@@ -18,7 +18,6 @@ use spot_policy::{HostSettings, Policy, Rule, stretches};
 use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use super::week::{HostHours, Outlook, with_pauses};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
-use crate::ledger::Lease;
 use crate::reasons::upkeep::UpkeepWindow;
 
 /// The longest agenda in days, which is also how far windows are computed.
@@ -216,9 +215,10 @@ impl WindowView {
     }
 
     /// A lease that begins later.
-    pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowView {
-        let policy = phrase!(REASONS, "booked", by = lease.by);
-        WindowView::new(host, policy, Opening { opens: lease.since, closes: lease.until })
+    pub(super) fn booked(booking: &BookingView) -> WindowView {
+        let policy = phrase!(REASONS, "booked", by = booking.by);
+        let opening = Opening { opens: booking.from, closes: Some(booking.until) };
+        WindowView::new(&booking.host, policy, opening)
     }
 
     /// Until when the window is drawn in a chart. A window that ends with its backups has no known

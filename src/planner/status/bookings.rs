@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::{HostView, LeaseView, Status};
+use super::{HostView, LeaseView, Status, WindowView};
 use crate::ledger::{Lease, Ledger, OffBooking, Wants};
 
 /// A time in which a person has booked a host to be on, or off.
@@ -27,6 +27,12 @@ pub struct BookingView {
 }
 
 impl Status {
+    /// The bookings to be on as windows, the earliest first.
+    pub fn booked_windows(&self) -> Vec<WindowView> {
+        let to_be_on = self.bookings.iter().filter(|booking| booking.wants == Wants::On);
+        to_be_on.map(WindowView::booked).collect()
+    }
+
     /// All bookings, the earliest first, including those to be on that have become leases.
     pub fn bookings_with_begun(&self) -> Vec<BookingView> {
         let mut bookings = self.bookings.clone();

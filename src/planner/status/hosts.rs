@@ -48,14 +48,9 @@ pub struct HostView {
     pub main_reason: Option<ReasonView>,
     pub reasons: Vec<ReasonView>,
     pub holds: Vec<BlockView>,
-    /// The last lease to end, otherwise the pause of its schedule as `wants: rest`.
-    pub lease: Option<LeaseView>,
-    /// All leases.
+    /// The leases, the last to end first, followed by the pauses of its schedule as `wants: rest`.
     #[serde(default)]
     pub leases: Vec<LeaseView>,
-    /// When the first lease begins that was booked for later.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub booked: Option<Timestamp>,
     /// The last leases that other people ended.
     #[serde(default)]
     pub ended: Vec<EndedLease>,
@@ -473,7 +468,6 @@ impl StatusInputs<'_> {
                 .map(|text| self.explain_pause(name, ReasonView::of(name, text)))
                 .collect(),
             holds: blocks.map(BlockView::from).collect(),
-            lease: leases.first().cloned(),
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
@@ -481,7 +475,6 @@ impl StatusInputs<'_> {
             may_be_in_use_unnoticed: desired.is_some_and(|desired| desired.may_be_in_use_unnoticed),
             may_be_rebooting: desired.is_some_and(|desired| desired.may_be_rebooting),
             guests: running.map(|(vmid, _)| *vmid).collect(),
-            booked: record.bookings.iter().map(|lease| lease.since).min(),
             frozen: record.is_frozen(),
             draining: record.drained().is_some(),
             testing_wake: self.ledger.test_wakes.contains_key(name),

@@ -132,7 +132,7 @@ impl Published {
         let policy = self.policy.as_deref();
         let scheduled =
             policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
-        let booked = self.status.booked.iter().find(|window| window.host == *host).cloned();
+        let booked = self.status.booked_windows().into_iter().find(|window| window.host == *host);
         let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
 
         let next_window = scheduled

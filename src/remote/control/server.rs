@@ -412,7 +412,7 @@ impl ControlServer {
             voters: spot_planner::status::VoterView::all(&status.hosts),
             backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
             ..Agenda::of(policy, &published.backups, status.cluster.clone(), from, days)
-                .with_booked(&status.booked)
+                .with_booked(&status.booked_windows())
                 .with_booked(&published.upkeep)
                 .with_hours(published)
         })

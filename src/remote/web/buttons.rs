@@ -201,7 +201,7 @@ impl HostAction {
 }
 
 fn is_paused(host: &HostView) -> bool {
-    host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
+    host.leases.first().is_some_and(|lease| lease.wants == Wants::Off)
 }
 
 /// Whether the host is off because a person has turned it off.
@@ -212,7 +212,7 @@ fn is_kept_off_by_command(host: &HostView) -> bool {
 }
 
 fn is_off_without_lease(host: &HostView) -> bool {
-    !is_on(host) && host.lease.is_none()
+    !is_on(host) && host.leases.is_empty()
 }
 
 /// Whether the host appears to be on.

@@ -237,7 +237,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
 
     let leases = [Wants::On, Wants::Off].map(|wants| {
         let has_lease =
-            |host: &&HostView| host.lease.as_ref().is_some_and(|lease| lease.wants == wants);
+            |host: &&HostView| host.leases.first().is_some_and(|lease| lease.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(has_lease).count())
     });
     writer.gauges("leases", "Active requests, by the state they ask for", leases.into_iter())

@@ -132,7 +132,7 @@ impl<'a> PageContext<'a> {
         users.extend(status.commands.iter().flatten().filter_map(|command| command.by.as_ref()));
         users.extend(status.bookings.iter().map(|booking| &booking.by));
         for host in &status.hosts {
-            users.extend(host.leases.iter().chain(&host.lease).map(|lease| &lease.by));
+            users.extend(host.leases.iter().map(|lease| &lease.by));
             users.extend(host.ended.iter().flat_map(|ended| [&ended.by, &ended.ended_by]));
         }
         users

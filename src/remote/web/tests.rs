@@ -53,7 +53,7 @@ fn published(name: &str) -> Arc<Published> {
         "since": "2026-11-23T10:00:00Z",
         "reasons": [{ "code": "x", "sentence": name, "until": "2026-11-23T12:00:00Z" }],
         "holds": [hold], "guests": [201], "frozen": true, "emptying": true, "proving": true,
-        "lease": { "wants": "awake", "until": null, "because": name, "by": name },
+        "leases": [{ "wants": "awake", "until": null, "because": name, "by": name }],
         "proven": false, "answering": null, "ready": null, "ahead": null,
         "wake": { "since": "2026-11-23T10:59:00Z", "volleys": 2, "last_volley": null,
             "until": null, "usual_seconds": 90 },

@@ -20,7 +20,7 @@ const VISIBLE: usize = 14;
 /// The most windows, including the folded ones.
 const LISTED: usize = 200;
 
-/// The card "Next windows": the windows that have not ended and are no bookings, by day, then the
+/// The card "Next windows": the windows that have not ended, by day, then the
 /// wakes for backups in one row, and then the doors.
 ///
 /// `backup` is how long past backups took; a window for a backup has no end of its own,
@@ -28,17 +28,9 @@ const LISTED: usize = 200;
 pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup {
     let status = ctx.status();
     let windows = all(ctx);
-    let is_booking = |window: &WindowView| {
-        status
-            .booked
-            .iter()
-            .any(|booked| booked.host == window.host && booked.policy == window.policy)
-    };
     let mut coming: Vec<_> = windows
         .iter()
-        .filter(|window| {
-            window.closes.is_none_or(|closes| closes > status.at) && !is_booking(window)
-        })
+        .filter(|window| window.closes.is_none_or(|closes| closes > status.at))
         .take(LISTED)
         .collect();
     coming.sort_by_key(|window| window.opens);
@@ -90,7 +82,6 @@ fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
     let at = ctx.status().at;
     let from = at.checked_sub(Duration::from_hours(24) * DAYS).unwrap_or(at);
     Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
-        .with_booked(&ctx.status().booked)
         .with_booked(&ctx.published.upkeep)
         .with_hours(&ctx.published)
         .windows

@@ -81,7 +81,8 @@ fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else()
     let key = path.strip_prefix("/hour/").expect("a key");
     assert_eq!(key.len(), 32);
 
-    let holder = || home.json(&["status", "host2", "--json"])["hosts"][0]["lease"]["by"].clone();
+    let holder =
+        || home.json(&["status", "host2", "--json"])["hosts"][0]["leases"][0]["by"].clone();
     let fetched = request(page, "GET", path);
     assert!(fetched.contains("Another hour for host2?"), "{fetched}");
     assert!(request(page, "POST", &format!("{path}0")).starts_with("HTTP/1.1 410"));

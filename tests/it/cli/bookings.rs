@@ -111,7 +111,10 @@ fn one_undo_takes_back_different_commands_for_two_hosts() {
     let (code, out, err) = home.spot(&["undo", "host2", "host3"]);
     assert!(code == 0 && out.contains("host2 will follow its schedule"), "{out}{err}");
     let status = home.json(&["status", "--json"]);
-    assert!(status["hosts"][1]["lease"].is_null() && status["hosts"][2]["lease"].is_null());
+    assert!(
+        status["hosts"][1]["leases"] == serde_json::json!([])
+            && status["hosts"][2]["leases"] == serde_json::json!([])
+    );
 }
 
 #[test]

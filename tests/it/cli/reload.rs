@@ -64,7 +64,7 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
     configure("the-first-one", &[door]);
     let mut service = home.service();
     assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0);
-    let lease = home.json(&["status", "host3", "--json"])["hosts"][0]["lease"].clone();
+    let lease = home.json(&["status", "host3", "--json"])["hosts"][0]["leases"][0].clone();
     let mut client = connect(door);
     let browser = connect(page);
     let (mut passed_on, _) = behind.accept().expect("the door passes it on");
@@ -79,7 +79,7 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
     service.says(&format!("{RELOADED}; it changes: page, doors"));
 
     let status = home.json(&["status", "host3", "--json"]);
-    assert!(lease.is_object() && status["hosts"][0]["lease"] == lease, "{status}");
+    assert!(lease.is_object() && status["hosts"][0]["leases"][0] == lease, "{status}");
     assert_eq!(status["config_change"], Value::Null);
 
     client.write_all(b"still").expect("sent");

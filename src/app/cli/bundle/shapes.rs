@@ -77,7 +77,7 @@ pub const STATUS: Shape = Fields(&[
             ("since", Time),
             ("reasons", List(&Fields(&[("code", Word), ("until", Time)]))),
             ("holds", BLOCKS),
-            ("lease", LEASE),
+            ("leases", List(&LEASE)),
             ("guests", List(&NumberOrBool)),
             ("frozen", NumberOrBool),
             ("emptying", NumberOrBool),

@@ -35,7 +35,7 @@ pub(in crate::status) fn with_pauses(window: WindowView, published: &Published) 
 fn parts_left(window: &WindowView, published: &Published) -> Option<Vec<Range<Timestamp>>> {
     let Published { status, vote_outlook, upkeep, .. } = published;
     let outlook = vote_outlook.hosts.get(&window.host)?;
-    if status.booked.contains(window) {
+    if status.booked_windows().contains(window) {
         return outlook.stays.iter().all(|stay| stay.from != window.opens).then(Vec::new);
     }
 
