@@ -54,7 +54,7 @@ pub use guests::{
 };
 pub use history::{EntryView, History};
 use hosts::StatusInputs;
-pub use hosts::{BlockPlace, HostView, LeaseView, WakeAheadView, WakeView};
+pub use hosts::{BlockPlace, HostView, LeaseView, WakeAheadView, WakeView, state_and_since};
 use jiff::Timestamp;
 pub use local::{GuestNames, LocalClock, guest_names, whole_day};
 pub use next_switch::NextSwitch;

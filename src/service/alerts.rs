@@ -303,13 +303,13 @@ fn has_just_changed_state(host: &HostView, status: &Status) -> bool {
 }
 
 fn has_stopped_responding(host: &HostView) -> bool {
-    // A node that is woken at once shows as starting, but its guests have crashed all the same. A
-    // machine beside the cluster may only be rebooting.
+    // The guests of a node have crashed even if it is woken at once. A machine beside the cluster
+    // may only be rebooting.
     let is_lost_node = host.node.is_some() && is_missing(host);
     // A voter that is shut down in order counts as lost until the quorum is back. The plan knows
     // the difference for every host of the policy.
     let left_in_order = host.tier.is_some() && !is_missing(host);
-    (host.state == StateCode::Lost && !left_in_order) || is_lost_node
+    (host.state == StateCode::Lost && !host.is_in_transition() && !left_in_order) || is_lost_node
 }
 
 fn lost_host_alert(host: &HostView) -> Option<Alert> {

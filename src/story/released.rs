@@ -484,7 +484,7 @@ fn a_host_that_version_0_10_0_had_lost_is_still_out_of_reach() {
     assert_problems_are_open(&status, &[("host_lost", "2030-01-07T09:10:09.19917729Z", false)]);
     assert!(host("host3").out_of_reach);
     assert!(status.guests.iter().any(|guest| guest.vmid == Vmid(300) && guest.is_out_of_reach()));
-    assert_eq!(host("host2").on_since, "2030-01-07T09:00:04.0111438Z".parse().ok());
+    assert_eq!(host("host2").since, "2030-01-07T09:00:04.0111438Z".parse().ok());
 }
 
 #[test]

@@ -298,7 +298,7 @@ pub fn is_idle(published: &Published) -> bool {
     let Published { status, plan, .. } = published;
     let settled = |host: &HostView| {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
-        host.leases.is_empty() && !ends && !undone(host) && !host.state.is_in_transition()
+        host.leases.is_empty() && !ends && !undone(host) && !host.is_in_transition()
     };
 
     status.operations.is_empty()
@@ -314,7 +314,7 @@ pub fn undone(host: &HostView) -> bool {
         Some(Wants::On) => host.state == StateCode::On,
         Some(Wants::Off) => host.state.is_down(),
     };
-    !done && host.holds.is_empty() && !host.state.is_in_transition()
+    !done && host.holds.is_empty() && !host.is_in_transition()
 }
 
 /// A block of all actions is reported once for all hosts.
@@ -331,7 +331,7 @@ pub fn left_undone(status: &Status, retried: &[HostName]) -> Vec<String> {
 
     // At the end, hosts must have reached the wanted state.
     let late = |host: &HostView| {
-        host.desired.is_some() && host.holds.is_empty() && host.state.is_in_transition()
+        host.desired.is_some() && host.holds.is_empty() && host.is_in_transition()
     };
     status
         .hosts

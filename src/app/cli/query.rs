@@ -289,6 +289,12 @@ impl OfflineState {
     fn host(&self, facts: &Facts<'_>, name: &HostName) -> HostView {
         let record = self.ledger.host(name);
         let state = HostState::from(record.presence());
+        let (code, since) = spot_planner::status::state_and_since(
+            &self.ledger,
+            name,
+            state,
+            record.is_out_of_reach(),
+        );
         let leases = LeaseView::all(&active_with_ends(facts, name), record);
         HostView {
             was_asked_for: false,
@@ -298,12 +304,11 @@ impl OfflineState {
             name: name.clone(),
             node: None,
             tier: None,
-            state: state.code(),
+            state: code,
             stage: state.stage(),
             desired: None,
-            since: record.since,
+            since,
             out_of_reach: record.is_out_of_reach(),
-            on_since: record.kept_running_since(),
             main_reason: None,
             reasons: Vec::new(),
             holds: self.blocks(Some(name)),

@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
+use spot_model::request::Move;
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
@@ -28,20 +29,19 @@ pub struct HostView {
     pub node: Option<String>,
     /// `null` if no policy names it.
     pub tier: Option<Tier>,
+    /// A host that is out of reach stays lost during a wake, because nothing shows that it was off
+    /// and is starting now. `stage` has the progress of that wake.
     pub state: StateCode,
     #[serde(default)]
     pub stage: StageCode,
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
+    /// Since when it has been in this state. A time in which it was out of reach and kept running
+    /// counts as on.
     pub since: Option<Timestamp>,
-    /// It has left the cluster without a shutdown, and may still be running. Its `state` is
-    /// `waking` while `spot` tries to wake it, or while its API responds.
+    /// It has left the cluster without a shutdown, and may still be running.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub out_of_reach: bool,
-    /// Since when it has been on, if it was out of reach in between and kept running. `since` is
-    /// then when it returned.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub on_since: Option<Timestamp>,
     /// Why it is on: the first of its `reasons`, or else what keeps it from going off. Absent if it
     /// is not on, or nothing keeps it on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -138,14 +138,10 @@ impl HostView {
         self.may_sleep() && !self.frozen
     }
 
-    /// The state that screens show. A host that is out of reach stays lost during a wake, because
-    /// nothing shows that it was off and is starting now.
-    pub fn shown_state(&self) -> &StateCode {
-        if self.out_of_reach && self.state == StateCode::Starting {
-            &StateCode::Lost
-        } else {
-            &self.state
-        }
+    /// Whether it is coming up or going down. That includes the wake of a lost host.
+    pub fn is_in_transition(&self) -> bool {
+        self.state.is_in_transition()
+            || matches!(self.stage, StageCode::Calling | StageCode::Booting)
     }
 
     /// Whether it is still on although it should be off: its reasons then say why it goes off.
@@ -172,20 +168,6 @@ impl HostView {
     pub fn main_block(&self) -> Option<&BlockView> {
         let main = self.kept_on_by()?;
         self.holds.iter().find(|block| block.sentence == main.sentence)
-    }
-
-    /// Since when it has been in its shown state. The field `since` is when it last joined or left the
-    /// cluster, which for a starting host is when it went off.
-    pub fn state_since(&self, operations: &[OperationView]) -> Option<Timestamp> {
-        if !self.shown_state().is_in_transition() {
-            return self.on_since.or(self.since);
-        }
-        match operations.iter().find(|operation| self.is_switched_by(operation)) {
-            Some(operation) => Some(operation.since),
-            // A host that spot did not wake is first seen when it joins.
-            None if self.stage == StageCode::Booting => self.since,
-            None => None,
-        }
     }
 
     /// Whether it is starting or shutting down because of this operation.
@@ -237,6 +219,28 @@ impl HostView {
     /// For a frozen host only the freeze counts, because the end of another reason changes nothing.
     fn deciding_reasons(&self) -> impl Iterator<Item = &ReasonView> {
         self.reasons.iter().filter(|reason| !self.frozen || reason.code == ReasonCode::Frozen)
+    }
+}
+
+/// The fields `state` and `since` of a [`HostView`].
+pub fn state_and_since(
+    ledger: &Ledger,
+    host: &HostName,
+    state: HostState,
+    is_out_of_reach: bool,
+) -> (StateCode, Option<Timestamp>) {
+    let record = ledger.host(host);
+    let begun = |purpose: Move| ledger.operation(&purpose).map(|operation| operation.since);
+
+    match state.code() {
+        StateCode::Starting if is_out_of_reach => (StateCode::Lost, record.since),
+        StateCode::Starting => {
+            // A host that spot did not wake is first seen when it joins.
+            let joined = record.since.filter(|_| state.stage() == StageCode::Booting);
+            (StateCode::Starting, begun(Move::Wake(host.clone())).or(joined))
+        }
+        StateCode::ShuttingDown => (StateCode::ShuttingDown, begun(Move::PowerOff(host.clone()))),
+        steady => (steady, record.kept_running_since().or(record.since)),
     }
 }
 
@@ -442,6 +446,9 @@ impl StatusInputs<'_> {
             }
             state => state,
         };
+        let out_of_reach = record.is_out_of_reach() && !is_own_host_joining(self.seen, name);
+        let (code, since) = state_and_since(self.ledger, name, state, out_of_reach);
+
         let watts = settings.and_then(|host| watts::known_watts(host, record));
         let draw =
             settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
@@ -455,12 +462,11 @@ impl StatusInputs<'_> {
             name: name.clone(),
             node: self.node(name),
             tier: settings.map(|host| host.tier),
-            state: state.code(),
+            state: code,
             stage: state.stage(),
             desired: desired.and_then(|desired| desired.wants(record)),
-            since: record.since,
-            out_of_reach: record.is_out_of_reach() && !is_own_host_joining(self.seen, name),
-            on_since: record.kept_running_since(),
+            since,
+            out_of_reach,
             main_reason: self.main_reason(name, mode),
             reasons: desired
                 .iter()
@@ -567,7 +573,7 @@ impl StatusInputs<'_> {
     }
 
     fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeView> {
-        let purpose = spot_model::request::Move::Wake(name.clone());
+        let purpose = Move::Wake(name.clone());
         let operation = self.ledger.operation(&purpose)?;
         Some(WakeView {
             since: operation.since,

@@ -72,7 +72,7 @@ impl Outlook<'_> {
                 continue;
             }
 
-            host.next_switch = next_switch(host.shown_state(), &hours, now, self.end())
+            host.next_switch = next_switch(&host.state, &hours, now, self.end())
                 .filter(|switch| !is_before_end_of_door(host, switch));
             host.next_reason =
                 next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));

@@ -52,7 +52,7 @@ impl HostView {
     /// `None` for any other reason, and while the host is not in the requested state.
     pub fn effect_of(&self, reason: &ReasonView) -> Option<String> {
         let until = reason.until?;
-        match (&reason.code, self.shown_state()) {
+        match (&reason.code, &self.state) {
             (ReasonCode::LeaseAwake, state @ (StateCode::On | StateCode::Starting)) => {
                 let requests: Vec<_> = self
                     .leases

@@ -248,6 +248,7 @@ fn is_on(host: &HostView) -> Option<bool> {
 
     match &host.state {
         StateCode::Unknown | StateCode::Other(_) => None,
+        StateCode::Lost => Some(host.wake.is_some() && !is_retried),
         known => Some(!known.is_down() && !is_retried),
     }
 }
@@ -355,6 +356,17 @@ mod tests {
 
             assert_eq!(is_on(&host), Some(expected), "{}, {follows_failure}", host.stage);
         }
+    }
+
+    #[test]
+    fn a_lost_host_is_on_from_the_first_wake_up_packet() {
+        let mut host = super::super::tests::host("host3", "high", "missing");
+        assert_eq!(is_on(&host), Some(false));
+
+        let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1 });
+        host.wake = serde_json::from_value(wake).unwrap();
+        host.stage = StageCode::Calling;
+        assert_eq!(is_on(&host), Some(true));
     }
 
     #[test]

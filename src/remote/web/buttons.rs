@@ -60,7 +60,7 @@ impl HostAction {
     /// The label of its button, and a description.
     pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
         match self {
-            HostAction::Up if !host.shown_state().is_down() => {
+            HostAction::Up if !host.state.is_down() => {
                 ("Keep on".to_owned(), "It stays on for as long as you choose.".to_owned())
             }
             HostAction::Up => advice!(PAGE, "up"),
@@ -109,7 +109,7 @@ impl HostAction {
     pub(super) fn phrase(self, host: &HostView) -> String {
         let name = &host.name;
         match self {
-            HostAction::Up if !host.shown_state().is_down() => format!("keep {name} on"),
+            HostAction::Up if !host.state.is_down() => format!("keep {name} on"),
             HostAction::Up => format!("turn on {name}"),
             HostAction::Down => format!("turn off {name}"),
             HostAction::Drain => format!("drain {name}"),
@@ -133,7 +133,7 @@ impl HostAction {
         let is_useful = match self {
             HostAction::Up => host.may_sleep(),
             // A wake can be cancelled before the host is up.
-            HostAction::Down => host.may_sleep() && (on || host.state == StateCode::Starting),
+            HostAction::Down => host.may_sleep() && (on || host.is_in_transition()),
             HostAction::Drain => host.tier.is_some() && on && !host.draining,
             HostAction::Undrain => host.draining,
             HostAction::Release => !host.draining && (!host.leases.is_empty() || host.testing_wake),
@@ -191,7 +191,7 @@ impl HostAction {
             return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
         }
 
-        let action = match host.shown_state() {
+        let action = match &host.state {
             StateCode::On | StateCode::Starting => HostAction::Down,
             StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => HostAction::Up,
             _ => return None,

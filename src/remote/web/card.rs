@@ -83,7 +83,7 @@ pub(super) fn framed(
     let down = buttons::turning_off(status, host);
 
     html! {
-        article.host data-state=(host.shown_state()) data-going[down.is_some()]
+        article.host data-state=(host.state) data-going[down.is_some()]
             data-fault[ctx.fault(host).is_some()] data-host=(name) {
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }

@@ -99,7 +99,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
     }
 
     let hosts_in = |state: &StateCode| -> Vec<&HostView> {
-        status.hosts.iter().filter(|host| host.shown_state() == state).collect()
+        status.hosts.iter().filter(|host| host.state == *state).collect()
     };
     let are = |hosts: &[&HostView], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
@@ -152,10 +152,8 @@ pub(super) struct NextChange {
 pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<NextChange> {
     // The hosts that change at each time, by whether they are on afterwards.
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
-    for host in status
-        .hosts
-        .iter()
-        .filter(|host| host.switchable() && *host.shown_state() != StateCode::Lost)
+    for host in
+        status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
     {
         let change = outlook.hours(host).next_change(status.at);
         if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < outlook.end()) {

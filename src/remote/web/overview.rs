@@ -212,7 +212,7 @@ fn quorum_details(ctx: &PageContext<'_>) -> Markup {
 /// How many votes the quorum can lose. Zero is normal while all other hosts are off, because `spot`
 /// keeps the needed ones on; it becomes a danger once one of them is lost.
 fn spare(status: &Status) -> Option<String> {
-    let lost = status.hosts.iter().any(|host| *host.shown_state() == StateCode::Lost);
+    let lost = status.hosts.iter().any(|host| host.state == StateCode::Lost);
     Some(match status.votes.spare? {
         0 if lost => "if one more host fails, the cluster loses quorum".to_owned(),
         0 => "spot keeps enough hosts on for quorum".to_owned(),

@@ -30,7 +30,7 @@ pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let status = ctx.status();
     let since = match turning_off(status, host) {
         Some(down) => Some(down.since),
-        None => host.state_since(&status.operations),
+        None => host.since,
     };
 
     html! {
@@ -46,7 +46,7 @@ pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 fn power_state<'h>(status: &Status, host: &'h HostView) -> &'h str {
     match turning_off(status, host) {
         Some(_) => "turning off",
-        None => host.shown_state().word(),
+        None => host.state.word(),
     }
 }
 

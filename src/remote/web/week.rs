@@ -41,7 +41,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
             div.chart {
                 (coming_chart.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
-                    div.lane data-state=(host.shown_state()) {
+                    div.lane data-state=(host.state) {
                         p.name { (link(hours)) " " (state_badge::badges(ctx.status(), host)) }
                         (coming_bar(&coming_chart, hours))
                         (bookings::buttons(&ctx, host))

@@ -36,7 +36,6 @@ fn state_fault(host: &HostView) -> Option<String> {
     match host.state {
         StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
         StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
-        // A lost host that is being woken shows as starting.
         _ => host
             .holds
             .iter()

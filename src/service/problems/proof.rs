@@ -74,7 +74,7 @@ pub(super) fn ending(
     };
     let guest = status.guests.iter().chain(stopped).find(|guest| Some(guest.vmid) == vmid);
 
-    if problem.fault && host.is_some_and(|host| host.state.is_in_transition()) {
+    if problem.fault && host.is_some_and(|host| host.is_in_transition()) {
         return None;
     }
 
@@ -197,7 +197,7 @@ fn verdict(
 /// Whether a host is frozen, drained or in no policy, and is not on its way up or down.
 fn is_set_aside(host: &HostView) -> bool {
     let is_unmanaged = host.frozen || host.draining || host.tier.is_none();
-    is_unmanaged && !host.state.is_in_transition()
+    is_unmanaged && !host.is_in_transition()
 }
 
 /// Only the network cards of hosts that are on and may be powered off are checked.
@@ -216,7 +216,7 @@ fn votes_verdict(host: Option<&HostView>) -> Verdict {
     let suffice =
         host.iter().flat_map(|host| &host.reasons).all(|reason| reason.code != ReasonCode::Rescue);
     let is_on = host.is_some_and(|host| host.state == StateCode::On);
-    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
+    let is_retried = host.is_some_and(|host| host.is_in_transition());
     // If another host has brought the votes, there is no all-clear about this one.
     Verdict { is_solved: suffice && is_on, is_dropped: suffice && !is_retried }
 }

@@ -57,7 +57,7 @@ async fn the_host_of_the_service_is_starting_until_it_has_joined_the_cluster() {
 
     let status = home.service.published().borrow().status.clone();
     let host1 = &status.hosts[0];
-    assert_eq!(*host1.shown_state(), spot_messages::StateCode::Starting);
+    assert_eq!(host1.state, spot_messages::StateCode::Starting);
     assert!(!host1.holds.is_empty());
     for block in &host1.holds {
         assert!(!block.remedy.contains("switch"), "{block:?}");

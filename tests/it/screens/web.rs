@@ -141,6 +141,23 @@ events:
 }
 
 #[test]
+fn monitors_call_a_host_lost_that_the_screens_call_lost() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00\nevents: [{ at: Mon 19:00, crash: host2 }]",
+    );
+    scene.at("Mon 19:03", "host2 has crashed in its window, and spot tries to wake it");
+    let status = scene.published().status.clone();
+    assert!(status.hosts[1].wake.is_some(), "{:#?}", status.hosts[1]);
+
+    assert!(load(&mut scene, "/").contains(r#"<span class="state">lost</span>"#));
+    let summary = load(&mut scene, "/summary");
+    assert!(summary.contains(r#""host_host2":"lost""#), "{summary}");
+    assert!(summary.contains(r#""hosts_lost":1"#), "{summary}");
+    let metrics = load(&mut scene, "/metrics");
+    assert!(metrics.contains(r#"spot_host_state{host="host2",state="missing"} 1"#), "{metrics}");
+}
+
+#[test]
 fn a_holiday_is_one_row_and_a_host_can_be_taken_out_of_it() {
     let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
     scene.at("Mon 19:00", "anna books a holiday, and one more day for host3");

@@ -45,7 +45,7 @@ fn headline(console: &Console, why: &WhyView) -> String {
     let host = &why.host;
     let name = console.style(Style::Bold, host.name.as_str());
     let state = state(console, host);
-    let present = match host.state_since(&why.operations) {
+    let present = match host.since {
         Some(at) => format!("has been {state} since {}", console.when(at)),
         None => format!("is {state}"),
     };
@@ -307,13 +307,13 @@ pub fn host_briefly(console: &Console, host: &HostView, mode: &ModeCode) -> Stri
 }
 
 pub(super) fn state(console: &Console, host: &HostView) -> String {
-    let style = match host.shown_state() {
+    let style = match &host.state {
         StateCode::On => Style::Green,
         StateCode::Off => Style::Dim,
         state if state.is_in_transition() => Style::Yellow,
         _ => Style::Red,
     };
-    console.style(style, host.shown_state().word())
+    console.style(style, host.state.word())
 }
 
 /// The desired state of a host, if it differs from the present one.

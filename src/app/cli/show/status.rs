@@ -220,7 +220,7 @@ fn hosts(console: &Console, status: &Status, problems: &[&Problem]) -> String {
             escaped(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(console, host) + desired_suffix(host),
-            host.state_since(&status.operations).map_or("-".into(), |since| console.when(since)),
+            host.since.map_or("-".into(), |since| console.when(since)),
             why_briefly(console, host, &status.mode, problems),
         ]);
     }

@@ -25,7 +25,7 @@ impl LaterEnds {
     /// `None` unless the action keeps a running host on, and that host has a planned power-off.
     pub fn of(ctx: &PageContext<'_>, action: &Action, given: &ActionForm) -> Option<LaterEnds> {
         let Action::Host(HostAction::Up, host) = action else { return None };
-        let is_on = matches!(host.shown_state(), StateCode::On | StateCode::Starting);
+        let is_on = matches!(host.state, StateCode::On | StateCode::Starting);
         if !is_on || !given.from.is_empty() || given.door(ctx).is_some() {
             return None;
         }
