@@ -34,8 +34,7 @@ pub(super) fn routes() -> Router<Web> {
 /// never uses an old style sheet.
 fn asset(headers: &HeaderMap, kind: &'static str, bytes: &'static [u8]) -> Response {
     let digest = ring::digest::digest(&ring::digest::SHA256, bytes);
-    let hex: String = digest.as_ref().iter().take(8).map(|byte| format!("{byte:02x}")).collect();
-    let tag = format!("\"{hex}\"");
+    let tag = format!("\"{}\"", hex::encode(&digest.as_ref()[..8]));
 
     // A compressing proxy turns the tag into a weak one.
     let is_current = |given: &str| given == "*" || given.strip_prefix("W/").unwrap_or(given) == tag;

@@ -293,7 +293,7 @@ fn fingerprint(text: &str) -> Vec<u8> {
 fn random() -> String {
     let mut bytes = [0; 32];
     SystemRandom::new().fill(&mut bytes).expect("the system has random numbers");
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(bytes)
 }
 
 /// The name for the journal. It is marked as typed at the login, because all users share one

@@ -90,7 +90,7 @@ fn is_authentic(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
 
     if let Some(signature) = SIGNATURES.iter().find_map(|name| text(name)) {
         let digits = signature.strip_prefix("sha256=").unwrap_or(signature);
-        return from_hex(digits).is_some_and(|given| hmac::verify(&key, body, &given).is_ok());
+        return hex::decode(digits).is_ok_and(|given| hmac::verify(&key, body, &given).is_ok());
     }
     if has_standard_signature(secret, headers, body) {
         return true;
@@ -116,17 +116,6 @@ fn has_standard_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> boo
         .split(' ')
         .filter_map(|signature| BASE64.decode(signature.strip_prefix("v1,")?).ok())
         .any(|signature| hmac::verify(&key, &message, &signature).is_ok())
-}
-
-/// Decodes hexadecimal digits.
-fn from_hex(digits: &str) -> Option<Vec<u8>> {
-    if !digits.len().is_multiple_of(2) || !digits.bytes().all(|b| b.is_ascii_hexdigit()) {
-        return None;
-    }
-    (0..digits.len())
-        .step_by(2)
-        .map(|at| u8::from_str_radix(&digits[at..at + 2], 16).ok())
-        .collect()
 }
 
 #[cfg(test)]
