@@ -3,12 +3,17 @@
 //! Certificates are always verified, and no redirect is followed, so the token goes only where its
 //! owner has sent it.
 
+use std::io;
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::stream::{self, BoxStream};
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
 use spot_backend::{Secret, Stopwatch, connection_error};
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_planner::status::ServiceTrouble;
+use tokio_util::codec::{FramedRead, LinesCodec, LinesCodecError};
+use tokio_util::io::StreamReader;
 use url::{Host, Url};
 
 use super::{ControlError, parse_response};
@@ -119,7 +124,7 @@ impl RemoteService {
             return Err(not_from_spot());
         }
 
-        let mut answer = RemoteAnswer { response, unread: Vec::new() };
+        let mut answer = RemoteAnswer::new(response);
         if status.is_success() {
             return Ok(answer);
         }
@@ -133,36 +138,25 @@ impl RemoteService {
 }
 
 /// The body of an answer, line by line.
-pub(super) struct RemoteAnswer {
-    response: reqwest::Response,
-    unread: Vec<u8>,
-}
+pub(super) struct RemoteAnswer(BoxStream<'static, Result<String, LinesCodecError>>);
 
 impl RemoteAnswer {
+    fn new(response: reqwest::Response) -> RemoteAnswer {
+        let chunks = stream::try_unfold(response, |mut response| async move {
+            let chunk = tokio::time::timeout(SILENT_AT_MOST, response.chunk()).await?;
+            let chunk = chunk.map_err(|fault| io::Error::other(cause(fault)))?;
+            io::Result::Ok(chunk.map(|chunk| (chunk, response)))
+        });
+        let lines = LinesCodec::new_with_max_length(LINE_BYTES);
+        RemoteAnswer(FramedRead::new(StreamReader::new(chunks), lines).boxed())
+    }
+
     /// The next line; `None` at the end of the body. Cancelling the future loses no bytes.
     pub(super) async fn next_line(&mut self) -> Result<Option<String>, ControlError> {
-        let broken = |why: String| ControlError::Broken(std::io::Error::other(why));
-        let mut searched = 0;
-        loop {
-            if let Some(end) = self.unread[searched..].iter().position(|byte| *byte == b'\n') {
-                let line: Vec<u8> = self.unread.drain(..=searched + end).collect();
-                return Ok(Some(String::from_utf8_lossy(&line).into_owned()));
-            }
-
-            searched = self.unread.len();
-            if searched > LINE_BYTES {
-                return Err(ControlError::Unexpected("a line without an end".into()));
-            }
-
-            let chunk = tokio::time::timeout(SILENT_AT_MOST, self.response.chunk())
-                .await
-                .map_err(|late| broken(late.to_string()))?
-                .map_err(|fault| broken(cause(fault)))?;
-            match chunk {
-                Some(bytes) => self.unread.extend_from_slice(&bytes),
-                None => return Ok(None),
-            }
-        }
+        self.0.next().await.transpose().map_err(|fault| match fault {
+            LinesCodecError::Io(fault) => ControlError::Broken(fault),
+            too_long => ControlError::Unexpected(too_long.to_string()),
+        })
     }
 }
 
