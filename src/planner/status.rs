@@ -231,6 +231,9 @@ pub struct ReasonView {
     #[serde(default)]
     pub since: Option<Timestamp>,
     pub until: Option<Timestamp>,
+    /// The schedule whose window it is; absent for any other reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
     /// What ends it, mostly a command.
     #[serde(default)]
     pub remedy: Text,
@@ -367,8 +370,8 @@ impl Status {
 impl ReasonView {
     fn of(host: &HostName, text: ReasonText) -> ReasonView {
         let remedy = text.remedy(host);
-        let ReasonText { code, sentence, since, until, .. } = text;
-        ReasonView { code, sentence, remedy, since, until }
+        let ReasonText { code, sentence, since, until, schedule, .. } = text;
+        ReasonView { code, sentence, remedy, since, until, schedule }
     }
 
     /// Whether this is a reason for the host to be off, such as `spot down`.

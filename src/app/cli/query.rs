@@ -312,6 +312,7 @@ impl OfflineState {
             main_reason: None,
             reasons: Vec::new(),
             holds: self.blocks(Some(name)),
+            main_hold: None,
             leases,
             ended: record.ended.clone(),
             guests: Vec::new(),

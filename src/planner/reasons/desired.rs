@@ -54,6 +54,7 @@ pub struct ReasonText {
     pub sentence: String,
     pub since: Option<Timestamp>,
     pub until: Option<Timestamp>,
+    pub schedule: Option<String>,
     /// A remedy that needs more than the name of the host, unlike those of the codes.
     own_remedy: Option<Text>,
 }
@@ -65,18 +66,25 @@ impl ReasonText {
     }
 
     fn new((code, sentence): (&'static str, String)) -> ReasonText {
-        ReasonText { code: code.into(), sentence, since: None, until: None, own_remedy: None }
+        ReasonText {
+            code: code.into(),
+            sentence,
+            since: None,
+            until: None,
+            schedule: None,
+            own_remedy: None,
+        }
     }
 }
 
 impl From<&Reason> for ReasonText {
     fn from(reason: &Reason) -> ReasonText {
-        let Reason { code, mut sentence, since, until, latest_end, .. } = reason.clone();
+        let Reason { code, mut sentence, since, until, latest_end, schedule, .. } = reason.clone();
         if let (None, Some(end)) = (until, latest_end) {
             let end = format!("{end:.0}");
             sentence = phrase!(REASONS, "at_work/limit", use_of_guest = sentence, end);
         }
-        ReasonText { code, sentence, since: Some(since), until, own_remedy: None }
+        ReasonText { code, sentence, since: Some(since), until, schedule, own_remedy: None }
     }
 }
 

@@ -23,6 +23,8 @@ pub struct Reason {
     pub latest_end: Option<Timestamp>,
     /// The guest whose use this reason is. It is only reported.
     pub used_guest: Option<Vmid>,
+    /// The schedule whose window this reason is. It is only reported.
+    pub schedule: Option<String>,
     pub guests: GuestScope,
 }
 
@@ -80,6 +82,7 @@ impl Reason {
             until: None,
             latest_end: None,
             used_guest: None,
+            schedule: None,
             guests: GuestScope::None,
         }
     }

@@ -48,6 +48,9 @@ pub struct HostView {
     pub main_reason: Option<ReasonView>,
     pub reasons: Vec<ReasonView>,
     pub holds: Vec<BlockView>,
+    /// The position in `holds` of the block that is its main reason; absent if none is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub main_hold: Option<usize>,
     /// The leases, the last to end first, followed by the pauses of its schedule as `wants: rest`.
     #[serde(default)]
     pub leases: Vec<LeaseView>,
@@ -166,8 +169,15 @@ impl HostView {
 
     /// The block that is its main reason.
     pub fn main_block(&self) -> Option<&BlockView> {
-        let main = self.kept_on_by()?;
-        self.holds.iter().find(|block| block.sentence == main.sentence)
+        self.holds.get(self.main_hold?)
+    }
+
+    /// Whether `block`, which may be one of the whole cluster, is its main reason.
+    fn is_kept_on_by(&self, block: &BlockView) -> bool {
+        match block.host {
+            Some(_) => self.main_block() == Some(block),
+            None => self.kept_on_by().is_some_and(|main| main.code.as_str() == block.code.as_str()),
+        }
     }
 
     /// Whether it is starting or shutting down because of this operation.
@@ -264,10 +274,7 @@ impl BlockView {
     pub fn place(&self, host: Option<&HostView>, problems: &[&Problem]) -> BlockPlace {
         if problems.iter().any(|problem| problem.sentence == self.sentence) {
             BlockPlace::Problems
-        } else if host
-            .and_then(HostView::kept_on_by)
-            .is_some_and(|main| main.sentence == self.sentence)
-        {
+        } else if host.is_some_and(|host| host.is_kept_on_by(self)) {
             BlockPlace::Host
         } else if self.code.is_limit() {
             BlockPlace::Limits
@@ -453,6 +460,12 @@ impl StatusInputs<'_> {
         let draw =
             settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
         let blocks = self.plan.blocked.iter().filter(|block| block.host.as_ref() == Some(name));
+        let main_hold = match self.plan.main_reason(name, mode) {
+            MainReason::Blocked(main) if self.seen.is_member(name) => {
+                blocks.clone().position(|block| block == main)
+            }
+            _ => None,
+        };
         let running = self.seen.guests_on(name).filter(|(vmid, guest)| {
             let phase = GuestPhase::of(**vmid, guest, self.ledger.guest(**vmid), self.seen);
             !guest.template && !phase.is_stopped()
@@ -474,6 +487,7 @@ impl StatusInputs<'_> {
                 .map(|text| self.explain_pause(name, ReasonView::of(name, text)))
                 .collect(),
             holds: blocks.map(BlockView::from).collect(),
+            main_hold,
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
@@ -569,7 +583,7 @@ impl StatusInputs<'_> {
                 (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), end)
             }
         };
-        Some(ReasonView { code: code.into(), sentence, since: None, until, remedy })
+        Some(ReasonView { code: code.into(), sentence, since: None, until, schedule: None, remedy })
     }
 
     fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeView> {

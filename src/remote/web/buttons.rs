@@ -127,6 +127,15 @@ impl HostAction {
         }
     }
 
+    /// Whether the button of this action on `host` does what a sentence offers.
+    pub(super) fn is_meant_by(self, offer: &SuggestedCommand, host: &HostView) -> bool {
+        let offered = match HostAction::from(offer.verb) {
+            HostAction::Release if host.draining => HostAction::Undrain,
+            action => action,
+        };
+        self == offered && offer.host == host.name.as_str() && offer.verb != Verb::CancelBooking
+    }
+
     /// Whether the action makes sense for the host's current state.
     pub(super) fn applies_to(self, status: &Status, host: &HostView) -> bool {
         let on = is_on(host);

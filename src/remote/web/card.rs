@@ -9,6 +9,7 @@ use spot_planner::status::week::{HostHours, HoursAfterUse, Outlook};
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
+use spot_service::problems::listed_fault;
 
 use super::page::{CARDS, PageContext, host_path, is_skipped_backup};
 use super::{
@@ -64,10 +65,10 @@ fn card(
 
 /// A fault that is listed above the cards needs only its title here.
 fn short_fault(ctx: &PageContext<'_>, host: &HostView) -> Option<String> {
-    let fault = ctx.fault(host)?;
-    let listed =
-        ctx.status().problems.iter().find(|problem| problem.fault && problem.sentence == fault);
-    Some(listed.map_or(fault, |problem| problem_titles::title(ctx, problem)))
+    match listed_fault(host, ctx.status()) {
+        Some(problem) => Some(problem_titles::title(ctx, problem)),
+        None => ctx.fault(host),
+    }
 }
 
 /// The name, the state and the main buttons of a host, followed by `body`, the button for another
@@ -107,9 +108,9 @@ pub(super) fn is_hint(block: &BlockView) -> bool {
 /// pause, or its next wake.
 fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     // The card shows the host's fault above this line, so it is not repeated here.
-    let fault = ctx.fault(host);
+    let fault = listed_fault(host, ctx.status());
     if let Some(main) = host.kept_on_by()
-        && fault.as_ref() != Some(&main.sentence)
+        && fault.is_none_or(|fault| fault.code.as_str() != main.code.as_str())
     {
         return reason_with_forecast(ctx, host, main);
     }
@@ -173,8 +174,7 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
 
 fn reason_sentence(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
     html! {
-        // The sentence of a window is only the name of its schedule.
-        @if reason.code == ReasonCode::Window && let Some(name) = reason.sentence.strip_prefix("schedule ") {
+        @if reason.code == ReasonCode::Window && let Some(name) = &reason.schedule {
             "Schedule “" (escaped(name)) "”."
         } @else if reason.code == ReasonCode::FoundOn {
             (ctx.sentence(&phrase!(REASONS, "found_on/brief")))

@@ -5,7 +5,7 @@ use spot_messages::{BlockCode, Text};
 use spot_planner::status::{CommandState, CommandView, HostView, escaped};
 
 use super::bookings;
-use super::buttons::{HostAction, address, offered};
+use super::buttons::{HostAction, address};
 use super::page::PageContext;
 
 /// The buttons on the card of a host, or why it has none. Without a login they lead to the login.
@@ -29,9 +29,9 @@ fn main_actions(ctx: &PageContext<'_>, host: &HostView) -> Vec<HostAction> {
 
 /// `remedy`, or nothing if it consists of one of the host's main buttons.
 pub(super) fn unless_main_button(ctx: &PageContext<'_>, host: &HostView, remedy: &Text) -> Text {
-    let main: Vec<_> = main_actions(ctx, host).iter().map(|action| action.phrase(host)).collect();
+    let main = main_actions(ctx, host);
     let is_main_button = remedy.pieces().into_iter().all(|(words, offer)| match offer {
-        Some(offer) => offered(offer, ctx.status()).is_some_and(|(label, _)| main.contains(&label)),
+        Some(offer) => main.iter().any(|action| action.is_meant_by(offer, host)),
         None => words.is_empty(),
     });
     if is_main_button { Text::default() } else { remedy.clone() }

@@ -12,12 +12,12 @@ use crate::alerts;
 
 /// What is wrong with this host itself.
 pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
-    listed_fault(host, status).or_else(|| state_fault(host))
+    listed_fault(host, status).map(|fault| fault.sentence.clone()).or_else(|| state_fault(host))
 }
 
 /// The newest listed fault of a host. Faults of the whole cluster, such as a lost quorum, do not
 /// count, even if they name this host.
-pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
+pub fn listed_fault<'s>(host: &HostView, status: &'s Status) -> Option<&'s Problem> {
     status
         .problems
         .iter()
@@ -28,7 +28,6 @@ pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
                 && !problem.code.stops_all_power_offs()
         })
         .max_by_key(|fault| fault.since)
-        .map(|fault| fault.sentence.clone())
 }
 
 /// A host that is not known to be on or off on purpose never counts as fine.

@@ -30,7 +30,8 @@ pub fn monitor_answer<'p>(
             None => of_guest(name, published),
         };
     };
-    match listed_fault(host, status).or(blind).or_else(|| host_fault(host, status)) {
+    let listed = listed_fault(host, status).map(|fault| fault.sentence.clone());
+    match listed.or(blind).or_else(|| host_fault(host, status)) {
         Some(fault) => MonitorAnswer::Faults(vec![fault]),
         None => MonitorAnswer::HostIsFine(host),
     }

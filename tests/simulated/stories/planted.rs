@@ -176,6 +176,7 @@ fn announce_wake(published: &mut Published, time: Timestamp) {
 fn set_reason(host: &mut HostView, code: ReasonCode, until: Timestamp) {
     host.main_reason = None;
     host.reasons = vec![ReasonView {
+        schedule: None,
         code,
         sentence: String::new(),
         since: None,
