@@ -246,8 +246,12 @@ pub(super) fn guests(
             Some(last) if last.what == GuestState::Off && !runs => Some(last.at),
             Some(_) | None => None,
         };
-        let asked =
-            lease_to_start(&leases, ledger, vmid).filter(|lease| !runs || lease.host != guest.host);
+        // A guest on a host that is off or starting is not known to be stopped, but it is awaited.
+        let is_unseen = matches!(phase, GuestPhase::OutOfReach | GuestPhase::Unreported)
+            && !ledger.may_still_run(vmid)
+            && ledger.guest(vmid).runs().is_none();
+        let asked = lease_to_start(&leases, ledger, vmid)
+            .filter(|lease| !runs || is_unseen || lease.host != guest.host);
 
         let is_shown = runs || stop_record.is_some() || asked.is_some() || left_off.is_some();
         if !is_shown {

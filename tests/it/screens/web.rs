@@ -121,6 +121,21 @@ events: [{ at: Mon 18:30, down: host2, by: anna }]",
 }
 
 #[test]
+fn a_guest_that_was_started_waits_for_its_host_and_has_no_start_button() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "anna starts a guest whose host has been off all the time");
+    scene.spot("up --guest 301 --no-wait");
+    card(&mut scene, "host3");
+
+    for time in ["Mon 19:01", "Mon 19:02", "Mon 19:05"] {
+        scene.at(time, "its host boots");
+        assert!(!load(&mut scene, "/").contains("/ask/guest/301"), "{time}");
+    }
+    card(&mut scene, "host3");
+    scene.matches("web-started-guest");
+}
+
+#[test]
 fn a_host_whose_wake_has_failed_is_not_called_on() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 07:00\nends: Mon 09:00
