@@ -326,6 +326,7 @@ impl OfflineState {
             ahead: None,
             next_switch: None,
             next_reason: None,
+            stays_on_for: None,
             skips_window_at: None,
             savings: Savings::default(),
             usage: Usage::default(),

@@ -94,6 +94,10 @@ pub struct HostView {
     /// What keeps it on after its main reason has ended; absent if nothing does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_reason: Option<WeekPeriod>,
+    /// The first period in which neither a schedule nor a person keeps it on, if it stays on all
+    /// week although its main reason ends. Only its card in the web UI uses this.
+    #[serde(skip)]
+    pub stays_on_for: Option<WeekPeriod>,
     /// The opening of a window that is skipped because it follows a `spot down` too closely; absent
     /// if there is none, or once it has closed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -511,6 +515,7 @@ impl StatusInputs<'_> {
                 .map(|estimate| WakeAheadView::of(name, estimate)),
             next_switch: None,
             next_reason: None,
+            stays_on_for: None,
             skips_window_at: None,
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, draw),

@@ -76,6 +76,7 @@ impl Outlook<'_> {
                 .filter(|switch| !is_before_end_of_door(host, switch));
             host.next_reason =
                 next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));
+            host.stays_on_for = stays_on_for(host, &hours);
             name_wake_for_others(host, &hours, now);
         }
     }
@@ -179,6 +180,17 @@ fn next_reason(
         return Some(later.find(|period| period.kind == OnKind::Guests).unwrap_or(next).clone());
     }
     Some(next.clone())
+}
+
+/// What fills the gaps between the windows and requests of a host that stays on all week.
+fn stays_on_for(host: &HostView, hours: &HostHours) -> Option<WeekPeriod> {
+    let ends = host.main_reason.as_ref()?.until?;
+    let fills_gap = |period: &&WeekPeriod| {
+        ends < period.until
+            && matches!(period.kind, OnKind::Vote | OnKind::Guests | OnKind::Blocked)
+    };
+    let stays_on = host.next_switch == Some(NextSwitch::StaysOn);
+    hours.periods.iter().find(fills_gap).filter(|_| stays_on).cloned()
 }
 
 #[cfg(test)]

@@ -218,10 +218,12 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
         NextSwitch::StaysOn if host.draining => html! { (stays) " on until it is undrained." },
         NextSwitch::StaysOn => html! {
             (stays) " on all week"
-            @match host.next_reason.as_ref().map(|later| later.kind) {
-                Some(OnKind::Vote) => " for the quorum",
-                Some(OnKind::Guests) => { " for " (carried_guests(ctx, host)) }
-                _ => {}
+            @if let Some(cause) = &host.stays_on_for {
+                @match cause.kind {
+                    OnKind::Vote => " for the quorum",
+                    OnKind::Guests => { " for " (carried_guests(ctx, host)) }
+                    _ => { ", because " (ctx.words(&cause.sentence)) }
+                }
             }
             "."
         },
