@@ -1,16 +1,18 @@
 //! The top of the overview. Its title is the most urgent fault, or else the state of all hosts in
 //! one sentence. Below it stand the next change and the other open problems.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use maud::{Markup, html};
+use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::week::Outlook;
-use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, escaped};
+use spot_planner::status::{BlockView, HostView, ModeCode, Problem, StateCode, Status, escaped};
 
 use super::buttons::turning_off;
-use super::page::{PageContext, is_skipped_backup};
+use super::card::is_hint;
+use super::page::{CARDS, PageContext, counted, host_path};
 use super::{problem_titles, problems};
 
 /// More hosts than this are counted instead of named. It also limits the faults below the title.
@@ -49,7 +51,6 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
     let mut unlisted = ctx.unlisted_faults();
     let lead = lead(status, &mut unlisted);
     let is_bad = !matches!(lead, Lead::AllIsWell);
-    let skipped_backups = status.holds.iter().filter(|block| is_skipped_backup(block)).count();
     let below = status.problems.iter().filter(
         |problem| !matches!(lead, Lead::Problem(in_title) if std::ptr::eq(in_title, *problem)),
     );
@@ -71,19 +72,44 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
             }
             p.next {
                 @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }
-                @match status.blocked_actions().saturating_sub(skipped_backups) {
-                    0 => {},
-                    // The count would include the fault that the title has just named.
-                    _ if is_bad => {},
-                    1 => "1 action is blocked. ",
-                    many => { (many) " actions are blocked. " }
-                }
+                // They would include the fault that the title has just named.
+                @if !is_bad { (blocked_actions(status)) }
                 @if let Some(change) = next {
                     "Next: " (change.description) " at " (ctx.when(change.at)) "."
                 }
             }
         }
         (problems::list(ctx, below, status.unsent_warnings_note().as_deref()))
+    }
+}
+
+/// What cannot be done for now, with links to the places that say why. A wait that ends by itself,
+/// a hint and a problem that is listed below are not counted.
+fn blocked_actions(status: &Status) -> Markup {
+    let is_counted = |block: &&BlockView| {
+        let is_no_action = block.code.is_need() || block.code.has(Flag::Event) || is_hint(block);
+        !is_no_action && block.end().is_none()
+    };
+    let blocks: Vec<_> = status.current_blocks().filter(is_counted).collect();
+    let hosts: BTreeSet<_> = blocks.iter().map(|block| block.host.as_ref()).collect();
+
+    html! {
+        @if !blocks.is_empty() {
+            (counted(blocks.len(), "action")) @if blocks.len() == 1 { " is" } @else { " are" }
+            " blocked for "
+            @if hosts.len() > NAMED_AT_MOST && status.hosts.len() > CARDS {
+                a href="#present" { "several hosts" }
+            } @else {
+                @for (place, host) in hosts.iter().enumerate() {
+                    @if place > 0 { @if place + 1 == hosts.len() { " and " } @else { ", " } }
+                    @match host {
+                        Some(host) => a href=(host_path(host)) { (escaped(host.as_str())) },
+                        None => a href="#present" { "the whole cluster" }
+                    }
+                }
+            }
+            ". "
+        }
     }
 }
 

@@ -136,6 +136,24 @@ fn a_guest_that_was_started_waits_for_its_host_and_has_no_start_button() {
 }
 
 #[test]
+fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "anna starts a guest");
+    scene.spot("up --guest 301 --no-wait");
+    scene.at("Mon 19:05", "she stops it again, and `min_on` keeps its host on");
+    scene.spot("down --guest 301 --no-wait");
+
+    scene.at("Mon 19:07", "it has stopped");
+    assert_ne!(scene.published().status.blocked_actions(), 0);
+    assert!(!load(&mut scene, "/").contains("blocked for"));
+
+    scene.spot("drain host2 --no-wait");
+    scene.at("Mon 19:30", "a guest waits for the end of the drain");
+    let page = load(&mut scene, "/");
+    assert!(page.contains(r#"1 action is blocked for <a href="/host/host2">host2</a>."#), "{page}");
+}
+
+#[test]
 fn a_host_whose_wake_has_failed_is_not_called_on() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 07:00\nends: Mon 09:00
