@@ -65,6 +65,7 @@ fn nothing_is_said_to_have_happened_before_it_has() {
     scene.spot("drain host2 --no-wait");
 
     scene.at("Mon 19:30", "its guests have left");
+    confirmation(&mut scene, "/ask/down/host2");
     confirmation(&mut scene, "/ask/undrain/host2");
     scene.spot("freeze host2");
     confirmation(&mut scene, "/ask/unfreeze/host2");

@@ -69,6 +69,8 @@ pub(super) fn page(
 ) -> Response {
     let is_up = matches!(action, Action::Host(HostAction::Up, _) | Action::Start(_));
     let is_down = matches!(action, Action::Host(HostAction::Down, _));
+    // A drained host stays off until it is undrained, so no end would bring it back.
+    let is_timed_down = is_down && action.host().is_some_and(|host| !host.draining);
     let is_booking = matches!(action, Action::Book(..));
     let host = action.host().filter(|_| !given.all);
     let door = if is_up && host.is_some() { given.door(ctx) } else { None };
@@ -93,12 +95,12 @@ pub(super) fn page(
             (effects_section(ctx, action, given, preview, door))
             div.fields {
                 @if let Some(ends) = &later_ends { (ends.links(ctx, given)) }
-                @else if is_possible && door.is_none() && (is_up || is_down) { (durations::links(ctx, action, given)) }
+                @else if is_possible && door.is_none() && (is_up || is_timed_down) { (durations::links(ctx, action, given)) }
                 @if door.is_none() && is_up && (is_possible || has_time) {
                     (time_fields::end(ctx, given))
                     @if later_ends.is_none() { (time_fields::start_later(given)) }
                 }
-                @if is_down && (is_possible || has_time) {
+                @if is_timed_down && (is_possible || has_time) {
                     (time_fields::end(ctx, given))
                     p.small { "A day without a time means the start of that day." }
                 }
