@@ -111,14 +111,12 @@ pub struct Status {
     /// How the safety check counts votes.
     pub evidence: Option<EvidenceCode>,
     /// The weakness of this evidence; null with `runtime`.
-    #[serde(default)]
     pub evidence_weaker: Option<String>,
     /// Null if unknown.
     pub here: Option<HereCode>,
     pub hosts: Vec<HostView>,
     /// Guests that run, and those that `spot` stopped or was asked to start; all others are left
     /// out.
-    #[serde(default)]
     pub guests: Vec<GuestView>,
     /// Doors of `spot.yaml`; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -130,17 +128,14 @@ pub struct Status {
     pub operations: Vec<OperationView>,
     /// What people and programs asked for: commands that still count, and those that ended in the
     /// last ten minutes. Null until the service has made its first plan.
-    #[serde(default)]
     pub commands: Option<Vec<CommandView>>,
     /// Everything that is wrong, the most severe first.
-    #[serde(default)]
     pub problems: Vec<Problem>,
     /// Problems that were seen to be over in the last two minutes; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solved: Vec<Problem>,
     pub holds: Vec<BlockView>,
     /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
-    #[serde(default)]
     pub forecasts: Vec<ImmobileGuestView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -149,7 +144,6 @@ pub struct Status {
     #[serde(skip)]
     pub coming_sleeps: crate::plan::ComingSleeps,
     /// What all hosts together have saved by being off.
-    #[serde(default)]
     pub savings: Savings,
     /// What the hosts have used, by month; absent if no host has `watts`.
     #[serde(default, skip_serializing_if = "EnergyView::is_empty")]
@@ -185,23 +179,16 @@ pub struct PolicyView {
     /// Why a newer one was refused.
     pub refused: Option<String>,
     /// The author of its commit; null for a folder.
-    #[serde(default)]
     pub author: Option<String>,
-    #[serde(default)]
     pub subject: Option<String>,
-    #[serde(default)]
     pub committed: Option<Timestamp>,
     /// Since when it has been in force, including earlier runs of the service.
-    #[serde(default)]
     pub taken: Option<Timestamp>,
     /// What it changed when it came into force, one sentence each.
-    #[serde(default)]
     pub changes: Vec<String>,
     /// When its repository was last reached since the service started; null for a folder.
-    #[serde(default)]
     pub reached: Option<Timestamp>,
     /// Why its repository cannot be reached now.
-    #[serde(default)]
     pub unreached: Option<String>,
 }
 
@@ -228,14 +215,12 @@ impl PolicyView {
 pub struct ReasonView {
     pub code: ReasonCode,
     pub sentence: String,
-    #[serde(default)]
     pub since: Option<Timestamp>,
     pub until: Option<Timestamp>,
     /// The schedule whose window it is; absent for any other reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schedule: Option<String>,
     /// What ends it, mostly a command.
-    #[serde(default)]
     pub remedy: Text,
 }
 

@@ -43,7 +43,6 @@ pub struct GuestPreview {
     /// Why it is stopped although its rule would let it migrate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
-    #[serde(default)]
     pub in_use: bool,
     /// Devices and folders of its host that it loses if the host it moves to lacks them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

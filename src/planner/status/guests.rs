@@ -47,20 +47,16 @@ pub struct GuestView {
     #[serde(rename = "put_away")]
     pub stop_record: Option<StoppedBySpotView>,
     /// When a person, a program or the guest itself stopped it: it stays off.
-    #[serde(default)]
     pub left_off: Option<Timestamp>,
     /// Requested by its owner, and not yet seen running there.
-    #[serde(default)]
     pub asked: Option<GuestLeaseView>,
     /// Where its rule places it; `null` without a rule or policy.
-    #[serde(default)]
     pub rule: Option<GuestRuleView>,
     /// For a guest without a rule on a host that may sleep: the tag or rule that has it shut down with
     /// that host. Absent for a guest of the HA manager, which `spot` never shuts down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule_advice: Option<String>,
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
-    #[serde(default)]
     pub in_use: Option<GuestUse>,
     /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -92,7 +88,6 @@ pub struct GuestRuleView {
     pub otherwise: OtherwiseCode,
     pub pinned: bool,
     /// The condition of `in_use.when`.
-    #[serde(default)]
     pub in_use_when: Option<String>,
 }
 

@@ -32,7 +32,6 @@ pub struct HostView {
     /// A host that is out of reach stays lost during a wake, because nothing shows that it was off
     /// and is starting now. `stage` has the progress of that wake.
     pub state: StateCode,
-    #[serde(default)]
     pub stage: StageCode,
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
@@ -52,10 +51,8 @@ pub struct HostView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub main_hold: Option<usize>,
     /// The leases, the last to end first, followed by the pauses of its schedule as `wants: rest`.
-    #[serde(default)]
     pub leases: Vec<LeaseView>,
     /// The last leases that other people ended.
-    #[serde(default)]
     pub ended: Vec<EndedLease>,
     /// A person has asked for it or its guests since its last sleep. Only notifications use this.
     #[serde(skip)]
@@ -103,10 +100,8 @@ pub struct HostView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub skips_window_at: Option<Timestamp>,
     /// What it has saved by being off.
-    #[serde(default)]
     pub savings: Savings,
     /// Its load and approximate power draw.
-    #[serde(default)]
     pub usage: Usage,
 }
 
@@ -119,7 +114,6 @@ pub struct WakeAheadView {
     pub serves_at: Timestamp,
     pub boot_seconds: u64,
     /// The time allowed for its `after_on` hooks.
-    #[serde(default)]
     pub hook_seconds: u64,
     /// How many guests will move to it.
     pub guests: u32,
@@ -357,7 +351,6 @@ pub struct WakeView {
     #[serde(rename = "volleys")]
     pub wake_rounds: u32,
     /// How many of those rounds could not be sent.
-    #[serde(default)]
     pub failed_rounds: u32,
     #[serde(rename = "last_volley")]
     pub last_wake_round: Option<Timestamp>,
@@ -384,7 +377,6 @@ pub struct LeaseView {
     pub because: Option<String>,
     pub by: String,
     /// The guest that the lease is for.
-    #[serde(default)]
     pub guest: Option<Vmid>,
     /// The beginning of the booking that has become this lease.
     #[serde(default, skip_serializing_if = "Option::is_none")]

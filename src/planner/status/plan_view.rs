@@ -21,7 +21,6 @@ pub struct PlanView {
     /// Wakes planned for the next windows.
     pub ahead: Vec<WakeAheadView>,
     pub holds: Vec<BlockView>,
-    #[serde(default)]
     pub forecasts: Vec<ImmobileGuestView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -20,7 +20,6 @@ pub struct Usage {
     pub memory_total_bytes: Option<u64>,
     pub watts: Option<u64>,
     /// Whether a plug or BMC has measured them; otherwise they are estimated.
-    #[serde(default)]
     pub measured: bool,
 }
 

@@ -35,7 +35,6 @@ pub struct WhyView {
     /// What would change its state, one sentence each.
     pub changes: Vec<Text>,
     /// The next window for it; `null` if there is none or no policy is known.
-    #[serde(default)]
     pub next_window: Option<WindowView>,
     /// Set if it stays on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]

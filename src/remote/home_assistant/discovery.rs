@@ -350,7 +350,7 @@ mod tests {
             (StageCode::Booting, true, true),
         ] {
             let mut host = super::super::tests::host("host3", "high", "waking");
-            let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1 });
+            let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1, "failed_rounds": 0 });
             host.wake = Some(WakeView { follows_failure, ..serde_json::from_value(wake).unwrap() });
             host.stage = stage;
 
@@ -363,7 +363,7 @@ mod tests {
         let mut host = super::super::tests::host("host3", "high", "missing");
         assert_eq!(is_on(&host), Some(false));
 
-        let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1 });
+        let wake = json!({ "since": "2026-11-23T11:00:00Z", "volleys": 1, "failed_rounds": 0 });
         host.wake = serde_json::from_value(wake).unwrap();
         host.stage = StageCode::Calling;
         assert_eq!(is_on(&host), Some(true));

@@ -134,8 +134,10 @@ impl Watcher {
 pub(super) fn host(name: &str, tier: &str, state: &str) -> HostView {
     serde_json::from_value(json!({
         "name": name, "node": name, "tier": tier, "state": state, "desired": "awake",
-        "since": null, "holds": [], "lease": null, "guests": [201],
-        "reasons": [{ "code": "window", "sentence": "policy office is open", "until": null }],
+        "since": null, "holds": [], "guests": [201],
+        "reasons": [{ "code": "window", "sentence": "policy office is open", "remedy": "", "until": null }],
+        "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "frozen": false, "emptying": false, "proving": false, "proven": true,
         "answering": null, "ready": null, "wake": null, "ahead": null
     }))

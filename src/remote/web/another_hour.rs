@@ -207,8 +207,10 @@ mod tests {
         status.mode = ModeCode::Act;
         let mut host: HostView = serde_json::from_value(serde_json::json!({
             "name": "host2", "node": "host2", "tier": "medium", "state": "awake",
-            "desired": "awake", "since": null, "holds": [], "lease": null, "guests": [],
-            "reasons": [{ "code": "window", "sentence": "schedule day", "until": at(20) }],
+            "desired": "awake", "since": null, "holds": [], "guests": [],
+            "reasons": [{ "code": "window", "sentence": "schedule day", "remedy": "", "until": at(20) }],
+            "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+            "savings": spot_planner::status::Savings::default(),
             "frozen": false, "emptying": false, "proving": false, "proven": true,
             "answering": null, "ready": null, "wake": null, "ahead": null
         }))

@@ -51,11 +51,13 @@ fn published(name: &str) -> Arc<Published> {
     let host: HostView = serde_json::from_value(json!({
         "name": name, "node": name, "tier": "high", "state": "awake", "desired": "awake",
         "since": "2026-11-23T10:00:00Z",
-        "reasons": [{ "code": "x", "sentence": name, "until": "2026-11-23T12:00:00Z" }],
+        "reasons": [{ "code": "x", "sentence": name, "remedy": "", "until": "2026-11-23T12:00:00Z" }],
+        "stage": "", "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "holds": [hold], "guests": [201], "frozen": true, "emptying": true, "proving": true,
         "leases": [{ "wants": "awake", "until": null, "because": name, "by": name }],
         "proven": false, "answering": null, "ready": null, "ahead": null,
-        "wake": { "since": "2026-11-23T10:59:00Z", "volleys": 2, "last_volley": null,
+        "wake": { "since": "2026-11-23T10:59:00Z", "volleys": 2, "failed_rounds": 0, "last_volley": null,
             "until": null, "usual_seconds": 90 },
     }))
     .unwrap();
@@ -66,7 +68,8 @@ fn published(name: &str) -> Arc<Published> {
     status.holds = vec![serde_json::from_value(hold).unwrap()];
     status.guests = serde_json::from_value(json!([{ "vmid": 201, "kind": "vm", "name": name,
         "host": name, "status": name, "put_away": null,
-        "rule": { "prefer": [name], "otherwise": "migrate", "pinned": false } }]))
+        "rule": { "prefer": [name], "otherwise": "migrate", "pinned": false,
+            "has_in_use": false } }]))
     .unwrap();
     status.operations =
         serde_json::from_value(json!([{ "id": 7, "purpose": format!("empty {name}"),

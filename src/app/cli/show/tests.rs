@@ -156,6 +156,8 @@ fn the_end_of_a_delay_is_shown_once() {
 fn host(state: &str) -> HostView {
     serde_json::from_value(serde_json::json!({
         "name": "nas", "state": state, "since": "2026-11-23T09:00:00Z", "reasons": [],
+        "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
         "proven": true }))
     .unwrap()

@@ -20,7 +20,9 @@ fn at(text: &str) -> Timestamp {
 fn host(name: &str, state: &str, change: impl Fn(&mut HostView)) -> HostView {
     let mut host: HostView = serde_json::from_value(json!({
         "name": name, "node": name, "tier": "high", "state": state, "desired": "rest",
-        "since": "2026-11-23T10:00:00Z", "reasons": [], "holds": [], "lease": null,
+        "since": "2026-11-23T10:00:00Z", "reasons": [], "holds": [],
+        "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "guests": [], "frozen": false, "emptying": false, "proving": false, "proven": true,
         "answering": null, "ready": null, "wake": null, "ahead": null
     }))

@@ -27,7 +27,9 @@ fn at(text: &str) -> Timestamp {
 fn host(name: &str, state: &str, more: &Value) -> HostView {
     let mut host = json!({
         "name": name, "node": name, "tier": "high", "state": state, "desired": "awake",
-        "since": "2026-11-23T08:00:00Z", "reasons": [], "holds": [], "lease": null, "guests": [],
+        "since": "2026-11-23T08:00:00Z", "reasons": [], "holds": [], "guests": [],
+        "stage": "", "leases": [], "ended": [], "usage": { "measured": false },
+        "savings": spot_planner::status::Savings::default(),
         "frozen": false, "emptying": false, "proving": false, "proven": true, "answering": null,
         "ready": null, "wake": null, "ahead": null
     });
@@ -105,7 +107,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
     let mut published = blank();
     let status = &mut published.status;
     let reason = |code: &str, sentence: &str, until: Option<&str>| {
-        let reason = json!({ "code": code, "sentence": sentence, "until": until });
+        let reason = json!({ "code": code, "sentence": sentence, "remedy": "", "until": until });
         json!([reason])
     };
     status.hosts = vec![
@@ -115,14 +117,14 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             &json!({ "tier": "low",
             "reasons": reason("low", "it is always on (tier low)", None),
             "usage": { "cpu_percent": 7, "memory_used_bytes": 12_u64 << 30,
-                "memory_total_bytes": 32_u64 << 30, "watts": 9 } }),
+                "memory_total_bytes": 32_u64 << 30, "watts": 9, "measured": false } }),
         ),
         host(
             "host2",
             "waking",
             &json!({
             "reasons": reason("window", "schedule office-hours", Some("2026-11-23T17:00:00Z")),
-            "wake": { "since": "2026-11-23T09:59:00Z", "volleys": 2, "last_volley": null,
+            "wake": { "since": "2026-11-23T09:59:00Z", "volleys": 2, "failed_rounds": 0, "last_volley": null,
                 "until": "2026-11-23T10:09:00Z", "usual_seconds": 90 } }),
         ),
         host(
@@ -275,7 +277,8 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let failed = "host3 did not come up after 3 tries";
     let holds =
         [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
-    let reasons = json!([{ "code": "window", "sentence": "schedule evenings", "until": null }]);
+    let reasons =
+        json!([{ "code": "window", "sentence": "schedule evenings", "remedy": "", "until": null }]);
     let mut published = blank();
     published.status.hosts = vec![
         host("host1", "awake", &json!({ "tier": "low" })),
@@ -423,8 +426,8 @@ fn page_of_host3(published: Published, past: ClusterHistory) -> String {
 #[test]
 fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     let reasons = json!({ "reasons": [
-        { "code": "window", "sentence": "schedule day", "until": "2026-11-23T12:00:00Z" },
-        { "code": "lease_awake", "sentence": "it was requested", "until": "2026-11-23T17:00:00Z" },
+        { "code": "window", "sentence": "schedule day", "remedy": "", "until": "2026-11-23T12:00:00Z" },
+        { "code": "lease_awake", "sentence": "it was requested", "remedy": "", "until": "2026-11-23T17:00:00Z" },
     ] });
     let mut published = blank();
     published.status.hosts = vec![host("host3", "awake", &reasons)];
@@ -439,7 +442,7 @@ fn the_page_of_a_host_names_the_time_at_which_it_turns_off_once() {
     published.status.at = at("2026-11-23T18:00:00Z");
     published.policy = Some(Arc::new(must_read(POLICY)));
     let reasons = json!({ "reasons": [
-        { "code": "window", "sentence": "schedule evenings", "until": "2026-11-23T21:00:00Z" },
+        { "code": "window", "sentence": "schedule evenings", "remedy": "", "until": "2026-11-23T21:00:00Z" },
     ] });
     published.status.hosts = vec![host("host3", "awake", &reasons)];
 
