@@ -251,13 +251,8 @@ events: [{{ at: Sat 10:20, test-wake: host3 }}]"
 
 #[test]
 fn a_card_names_the_real_cause_of_a_week_without_sleep() {
-    let mut scene = Scene::start(&format!(
-        "{STOCK}\nbegins: Mon 08:00\nends: Mon 12:00
-policy:
-  policies:
-    - {{ name: mornings, hosts: [host2], run: [{{ from: '08:00', to: '11:00' }}] }}
-    - {{ name: noon, hosts: [host2], run: [{{ from: '10:00', to: '13:00' }}] }}"
-    ));
+    let later = "    - { name: evenings, hosts: [host2], run: [{ from: '17:00', to: '22:00' }] }";
+    let mut scene = Scene::start(&format!("{STOCK}\n{later}\nbegins: Mon 08:00\nends: Mon 12:00"));
     scene.at("Mon 09:00", "two windows of host2 overlap, and then the cluster needs its vote");
     card(&mut scene, "host2");
     scene.matches("web-all-week");

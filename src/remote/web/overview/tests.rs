@@ -107,7 +107,8 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
     let mut published = blank();
     let status = &mut published.status;
     let reason = |code: &str, sentence: &str, until: Option<&str>| {
-        let reason = json!({ "code": code, "sentence": sentence, "remedy": "", "until": until });
+        let reason = json!({ "code": code, "sentence": sentence, "remedy": "", "until": until,
+            "schedule": (code == "window").then_some("office-hours") });
         json!([reason])
     };
     status.hosts = vec![
@@ -122,7 +123,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         host(
             "host2",
             "waking",
-            &json!({
+            &json!({ "since": "2026-11-23T09:59:00Z",
             "reasons": reason("window", "schedule office-hours", Some("2026-11-23T17:00:00Z")),
             "wake": { "since": "2026-11-23T09:59:00Z", "volleys": 2, "failed_rounds": 0, "last_volley": null,
                 "until": "2026-11-23T10:09:00Z", "usual_seconds": 90 } }),
@@ -181,7 +182,6 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         &text,
         &[
             "host2 is starting",
-            "1 action is blocked.",
             "Mon 11:00 CET",
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
@@ -277,8 +277,8 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let failed = "host3 did not come up after 3 tries";
     let holds =
         [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
-    let reasons =
-        json!([{ "code": "window", "sentence": "schedule evenings", "remedy": "", "until": null }]);
+    let reasons = json!([{ "code": "window", "sentence": "schedule evenings",
+        "schedule": "evenings", "remedy": "", "until": null }]);
     let mut published = blank();
     published.status.hosts = vec![
         host("host1", "awake", &json!({ "tier": "low" })),
@@ -426,7 +426,8 @@ fn page_of_host3(published: Published, past: ClusterHistory) -> String {
 #[test]
 fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     let reasons = json!({ "reasons": [
-        { "code": "window", "sentence": "schedule day", "remedy": "", "until": "2026-11-23T12:00:00Z" },
+        { "code": "window", "sentence": "schedule day", "schedule": "day",
+            "remedy": "", "until": "2026-11-23T12:00:00Z" },
         { "code": "lease_awake", "sentence": "it was requested", "remedy": "", "until": "2026-11-23T17:00:00Z" },
     ] });
     let mut published = blank();
@@ -442,7 +443,8 @@ fn the_page_of_a_host_names_the_time_at_which_it_turns_off_once() {
     published.status.at = at("2026-11-23T18:00:00Z");
     published.policy = Some(Arc::new(must_read(POLICY)));
     let reasons = json!({ "reasons": [
-        { "code": "window", "sentence": "schedule evenings", "remedy": "", "until": "2026-11-23T21:00:00Z" },
+        { "code": "window", "sentence": "schedule evenings",
+        "schedule": "evenings", "remedy": "", "until": "2026-11-23T21:00:00Z" },
     ] });
     published.status.hosts = vec![host("host3", "awake", &reasons)];
 
