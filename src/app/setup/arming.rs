@@ -208,8 +208,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// Makes a change that has been shown.
     pub(super) async fn apply(&mut self, change: &ConfigEdit) -> anyhow::Result<()> {
         let config = self.config()?;
-        let before = std::fs::read_to_string(self.file)
-            .with_context(|| format!("cannot read {}", self.file.display()))?;
+        let before = edit::read(self.file)?;
         let after = change.applied_to(&before)?;
         edit::validate(self.file, &after)?;
 
