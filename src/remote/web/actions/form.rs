@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use jiff::civil::{DateTime, Time};
+use jiff::civil::DateTime;
 use serde::Deserialize;
 use spot_messages::{list, with_capital};
-use spot_model::outside_time::without_hour_24;
+use spot_model::outside_time::{time_of_day, without_hour_24};
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{DoorView, HostView};
@@ -248,8 +248,7 @@ impl ActionForm {
     /// When the clock first shows a time such as `23:00` after the action has begun.
     fn first_after_start(&self, ctx: &PageContext<'_>, time: &str) -> Option<DateTime> {
         let start = self.start(ctx);
-        let time = if time == "24:00" { "00:00" } else { time };
-        let same_day = start.date().to_datetime(Time::strptime("%H:%M", time).ok()?);
+        let same_day = start.date().to_datetime(time_of_day(time)?);
         if start < same_day { Some(same_day) } else { same_day.tomorrow().ok() }
     }
 
