@@ -18,6 +18,7 @@ use spot_policy::{HostSettings, Policy, Rule, stretches};
 use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use super::week::{HostHours, Outlook, with_pauses};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
+use crate::ledger::upkeep::Chore;
 use crate::reasons::upkeep::UpkeepWindow;
 
 /// The longest agenda in days, which is also how far windows are computed.
@@ -162,6 +163,9 @@ pub struct WindowView {
     /// If only a part of it is skipped: the times in which it still applies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remaining: Vec<WindowPart>,
+    /// The upkeep that it is for, if any. It is known only in the service's process.
+    #[serde(skip)]
+    pub chore: Option<Chore>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -211,6 +215,7 @@ impl WindowView {
             cheapest: None,
             paused: false,
             remaining: Vec::new(),
+            chore: None,
         }
     }
 
@@ -248,7 +253,7 @@ impl From<&UpkeepWindow> for WindowView {
     fn from(window: &UpkeepWindow) -> WindowView {
         let (_, sentence) = window.coded();
         let opening = Opening { opens: window.opens, closes: Some(window.closes) };
-        WindowView::new(&window.host, sentence, opening)
+        WindowView { chore: Some(window.chore), ..WindowView::new(&window.host, sentence, opening) }
     }
 }
 
@@ -544,6 +549,7 @@ policies:
                 cheapest: None,
                 paused: false,
                 remaining: Vec::new(),
+                chore: None,
             }
         };
         let end = window("z", 60).opens;

@@ -49,9 +49,12 @@ fn headline(console: &Console, why: &WhyView) -> String {
         Some(at) => format!("has been {state} since {}", console.when(at)),
         None => format!("is {state}"),
     };
-    let but = match desired_suffix(host).strip_prefix(", ") {
-        Some(desired) => format!(", but {desired}"),
-        None => String::new(),
+    let but = if host.should_be_off() {
+        ", but should be off"
+    } else if host.should_be_on() {
+        ", but should be on"
+    } else {
+        ""
     };
     let next = next_switch_sentence(console, host, &why.mode, "It").unwrap_or_default();
     let stays = match host.next_switch {
