@@ -328,7 +328,7 @@ fn no_output_of_the_program_contains_a_secret() {
         "/ask/up/host3",
         "/login",
         "/metrics",
-        "/undertaking/1",
+        "/action/1",
         "/nowhere",
         "/live.js",
     ] {

@@ -100,7 +100,7 @@ async fn known_names(service: Target<'_>) -> Option<Vec<String>> {
         );
     };
 
-    client::add_stopped_guests(service, &mut status).await;
+    client::add_stopped_guests(service, &mut status).await.ok()?;
     let hosts = status.hosts.iter().map(|host| host.name.to_string());
     let nodes = status.hosts.iter().filter_map(|host| host.node.clone());
     let guests = status.guests.iter().filter_map(|guest| guest.name.clone());

@@ -68,8 +68,7 @@ fn published(name: &str) -> Arc<Published> {
     status.holds = vec![serde_json::from_value(hold).unwrap()];
     status.guests = serde_json::from_value(json!([{ "vmid": 201, "kind": "vm", "name": name,
         "host": name, "status": name, "put_away": null,
-        "rule": { "prefer": [name], "otherwise": "migrate", "pinned": false,
-            "has_in_use": false } }]))
+        "rule": { "prefer": [name], "otherwise": "migrate", "pinned": false } }]))
     .unwrap();
     status.operations =
         serde_json::from_value(json!([{ "id": 7, "purpose": format!("empty {name}"),
