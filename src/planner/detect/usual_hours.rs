@@ -1,10 +1,7 @@
 //! Whether a guest that somebody asked for starts again when its host next wakes. It does only if
-//! it would have without the request: a guest that is usually off stays off after `spot up` with a
-//! named end.
+//! it would have without the request: a guest that is usually off stays off after `spot up`.
 //!
-//! A door, a knock or a request without an end is treated like a start in PVE, after which the
-//! guest returns with its host. A request without an end can still be undone, so it has that effect
-//! only once it has ended without being undone.
+//! A door or a knock is treated like a start in PVE, after which the guest returns with its host.
 
 use jiff::Timestamp;
 use spot_model::operation::OperationEvent;
@@ -50,12 +47,6 @@ pub(super) fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effe
         {
             (*guest, None)
         }
-        Entry::LeaseEnded { host, by, guest: Some(guest), undone: false, .. }
-            if ledger.guest(*guest).is_only_requested()
-                && has_open_request(ledger, host, by.as_deref(), *guest) =>
-        {
-            (*guest, None)
-        }
         Entry::HostLeft { host, .. } => return guests_left_behind(ledger, host),
         _others => return Vec::new(),
     };
@@ -90,15 +81,6 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
 /// Whether a lease of this origin counts like a start of its guest in PVE.
 fn counts_as_manual_start(origin: LeaseOrigin) -> bool {
     matches!(origin, LeaseOrigin::Knock | LeaseOrigin::Door)
-}
-
-/// Whether `holder`, or anybody, has asked for the guest without naming an end.
-fn has_open_request(ledger: &Ledger, host: &HostName, holder: Option<&str>, guest: Vmid) -> bool {
-    ledger.host(host).leases.iter().any(|lease| {
-        lease.origin == LeaseOrigin::RequestedWithoutLength
-            && lease.guest == Some(guest)
-            && holder.is_none_or(|holder| lease.by == holder)
-    })
 }
 
 /// The guests that were stopped for this sleep of `host` after their requests had ended.

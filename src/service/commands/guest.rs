@@ -62,12 +62,18 @@ impl CommandContext<'_> {
             return None;
         }
 
-        let has_open_request = self
+        let is_command =
+            |origin| matches!(origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength);
+        let is_started_otherwise = self
             .ledger
             .leases()
-            .any(|(_, lease)| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Requested);
+            .any(|(_, lease)| lease.guest == Some(vmid) && !is_command(lease.origin));
+        let starts_at_boot = guest.facts(self.seen).is_some_and(|config| config.onboot);
         let is_in_service = guest.record.runs().is_some() || guest.record.should_run();
-        if has_open_request || (is_in_service && !guest.record.is_only_requested()) {
+        if is_started_otherwise
+            || starts_at_boot
+            || (is_in_service && !guest.record.is_only_requested())
+        {
             return Some(format!("guest {vmid} keeps its usual hours after that"));
         }
         Some(format!(
