@@ -12,13 +12,11 @@ use super::order::{Rank, Wish, wins};
 use crate::facts::Facts;
 use crate::facts::input::later_backups::first_later_run;
 use crate::facts::input::view::next_windows;
-use crate::ledger::{Ledger, Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
 
 /// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
 /// `when_full` host without windows lasts just as long.
 const STAYS_OFF_FOR: Duration = Duration::from_hours(12);
-/// A service reads its policy within this time after its start.
-const POLICY_READ_WITHIN: Duration = Duration::from_mins(1);
 
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -189,8 +187,7 @@ pub fn window_after<'a>(
     since: Timestamp,
 ) -> Option<(&'a str, Opening)> {
     let record = facts.ledger.host(host);
-    let counted_from = windows_count_from(facts.ledger).max(record.last_booked_off);
-    let after = (since + WINDOW_COUNTS_AS_OPEN).max(counted_from.unwrap_or(since));
+    let after = (since + WINDOW_COUNTS_AS_OPEN).max(record.last_booked_off.unwrap_or(since));
     let backups = backups_after(facts, host, after);
     let (policy, first) = facts.policy.next_opening(host, after, &backups)?;
     if record.booked_off_until(first.opens).is_none() {
@@ -216,18 +213,6 @@ fn backups_after(facts: &Facts<'_>, host: &HostName, after: Timestamp) -> Vec<Ba
         }
     }
     runs
-}
-
-/// The windows of a new policy end a pause only if they open after it came into force. A policy
-/// that the service finds at its start may have been written at any time of its absence, so the
-/// windows that opened in that time count too. All of them count if no earlier service ran for long
-/// enough to have watched the cluster.
-fn windows_count_from(ledger: &Ledger) -> Option<Timestamp> {
-    let taken = ledger.policy_in_force_since()?;
-    let was_found_at_start = ledger
-        .started
-        .is_some_and(|started| (started..started + POLICY_READ_WITHIN).contains(&taken));
-    if was_found_at_start { ledger.noted_before } else { Some(taken) }
 }
 
 fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {
