@@ -1,4 +1,4 @@
-# ZFS suspends a pool shortly before the window ends. The owner is warned before host2 goes off.
+# ZFS suspends a pool shortly before the window ends. The owner is warned, and host2 stays on.
 # The problem is over only when the pool is seen to work again.
 # This is a race.
 home: reference
@@ -21,6 +21,6 @@ events:
 ends: Mon 10:20
 expect:
   - { from: "Mon 08:55", until: "Mon 09:01", on: [host2], warned: [zfs_suspended], of: [host2] }
-  - { at: "Mon 09:15", off: [host2] }
+  - { at: "Mon 09:25", on: [host2] }
   - { from: "Mon 08:55", until: "Mon 09:45", not_over: [host2] }
   - { from: "Mon 09:45", over: [host2] }

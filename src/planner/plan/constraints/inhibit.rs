@@ -35,6 +35,7 @@ use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
 use crate::facts::priority::outage;
 use crate::facts::{Blocked, Blocker, PlanResult, blocked};
 use crate::plan::context::PlanContext;
+use crate::plan::reports::upkeep::suspension_warning;
 
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
@@ -107,8 +108,9 @@ fn inhibitors_of(
             ceph::no_recovery(ctx, host, observed, MAX_WAIT_FOR_RESILVER)
         };
         check(Inhibitor::Ceph, &|| ceph::can_spare(ctx, host, hook_may_set_flag, is_ceph_calm));
-        if !may_interrupt_scan {
-            check(Inhibitor::Zfs, &|| no_zfs_scan(ctx, host));
+        // A test wake may interrupt a scan, but is not worth the risk of a suspended pool.
+        if !may_interrupt_scan || ctx.ledger.test_wakes.contains_key(host) {
+            check(Inhibitor::Zfs, &|| pools_allow_power_off(ctx, host, may_interrupt_scan));
         }
         if is_sleep && !must_go_off(ctx, host) {
             check(Inhibitor::Logins, &|| no_login(ctx, host));
@@ -203,8 +205,13 @@ fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResul
     })
 }
 
-/// Blocks while ZFS scrubs, resilvers or reshapes a pool of `host`, up to a time limit.
-fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+/// Blocks while a pool of `host` is suspended, and up to a time limit while ZFS scrubs, resilvers or
+/// reshapes one.
+fn pools_allow_power_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    may_interrupt_scan: bool,
+) -> PlanResult {
     let record = ctx.ledger.host(host);
     let question = Question::Pools(host.clone());
     let health = record.upkeep.health.updated_by(ctx.seen, host);
@@ -214,6 +221,13 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 
     let subject = Subject { host, what: "its ZFS pools", code: BlockCode::Unread };
     judge_answer(ctx, question, &subject, |_| {
+        if let Some(suspension) = suspension_warning(host, &health) {
+            return suspension.lasting();
+        }
+        if may_interrupt_scan {
+            return Ok(());
+        }
+
         for (pool, kind, since) in health.running_scans() {
             let limit = match kind {
                 ScanKind::Scrub => MAX_WAIT_FOR_SCRUB,

@@ -15,7 +15,7 @@ use crate::facts::hosts::logins;
 use crate::facts::hosts::{readiness, wake_card};
 use crate::facts::windows::cheapest;
 use crate::facts::{Blocked, blocked};
-use crate::ledger::{CountQDevice, NOTICE_BEFORE_SLEEP, Presence, QDevice};
+use crate::ledger::{CountQDevice, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::outlook::VoteOutlook;
@@ -70,7 +70,6 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     ask_for_uptimes(ctx);
     probe_absent_hosts(ctx);
     read_reports_before_drains(ctx);
-    read_pools_before_sleeps(ctx);
     read_unreliable_cards(ctx);
     read_logins(ctx);
     machines::ask(ctx);
@@ -103,21 +102,6 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_backup_jobs(ctx);
     read_backup_defaults(ctx);
     StageOutput { blocked, ..StageOutput::default() }.and(report_backups(ctx, voters))
-}
-
-/// Reads the ZFS pools of a host once in the half hour before its reasons end, so that the owner
-/// hears of a suspended pool in time.
-fn read_pools_before_sleeps(ctx: &PlanContext<'_>) {
-    for host in ctx.policy.hosts().keys() {
-        let record = ctx.ledger.host(host);
-        let is_ready = record.ready.is_some() && ctx.seen.is_member(host);
-        let end = ctx.desired_state(host).and_then(|desired| desired.until());
-        let ends_soon = end.is_some_and(|end| end <= ctx.now + NOTICE_BEFORE_SLEEP);
-
-        if is_ready && ends_soon && !record.upkeep.health.pools.is_empty() {
-            ctx.ask_every(Question::Pools(host.clone()), NOTICE_BEFORE_SLEEP);
-        }
-    }
 }
 
 /// The configured votes are read again only when corosync.conf has changed.

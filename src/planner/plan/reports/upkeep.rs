@@ -94,7 +94,7 @@ pub fn warnings(
     suspension_warning(host, &record.health).into_iter().chain(scrub).chain(certificate).collect()
 }
 
-/// A suspended pool does not keep its host on, because waiting does not repair it.
+/// Names the suspended pools of `host`. The same block keeps the host on when it is due to sleep.
 pub fn suspension_warning(host: &HostName, health: &HostHealth) -> Option<Blocked> {
     let pools = list(health.suspended_pools());
     (!pools.is_empty()).then(|| blocked!("zfs_suspended", host, pools))

@@ -1,4 +1,5 @@
-# A pool is suspended hours before the window ends. The owner is warned in time to keep host2 on.
+# A pool is suspended hours before the window ends. The owner is warned when host2 is due to sleep, and it stays
+# on. A test wake does not power it off either.
 home: reference
 hosts: [{ name: host2, pools: [{ name: tank, scan_takes: 6h }] }]
 guests: [{ vmid: 201, kind: ct, name: films, host: host2 }]
@@ -14,7 +15,8 @@ policy:
 begins: Mon 17:00
 events:
   - { at: "Mon 19:00", zpool: { host: host2, does: suspend } }
-ends: Mon 22:30
+  - { at: "Mon 22:30", test-wake: host2, yes: true }
+ends: Mon 22:50
 expect:
-  - { until: "Mon 21:45", warned: [zfs_suspended], of: [host2] }
-  - { at: "Mon 22:15", off: [host2] }
+  - { until: "Mon 22:05", warned: [zfs_suspended], of: [host2] }
+  - { on: [host2], running: [201] }
