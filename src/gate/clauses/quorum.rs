@@ -310,7 +310,10 @@ fn votes_as_configured(input: &ClauseInput<'_>) -> ClauseResult {
 /// What would restore the missing votes.
 fn remedy_for_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> Text {
     let vanished = tally.no_credit_because.as_ref().is_some_and(|why| why.vanished);
-    let wake = "wake another host first; `spot quorum` shows who may be off together";
+    let wake = match absent(input).next() {
+        Some(_) => "wake another host first; `spot quorum` shows who may be off together",
+        None => "leave it on; `spot quorum --advise` shows how the quorum could do without it",
+    };
     let missing = absent(input).find(|host| !input.bounds.known_off.contains(*host));
     if vanished && let Some(host) = missing {
         return format!(

@@ -50,6 +50,11 @@ pub(super) const ROWS: &[Row] = &[
         "wake another host first; `spot quorum` shows which hosts may be off together",
     ),
     (
+        "votes_short/drain",
+        "the drain is not held up, but do not shut {host} down or reboot it: without {hosts} the cluster would have {remaining}, but it needs {needed}",
+        "wake another host first; `spot quorum` shows which hosts may be off together",
+    ),
+    (
         "config_rose",
         "corosync.conf changed while {host} was off ({then} → {now}); {host} needs a copy to rejoin",
         "when {host} is on, at its console: `scp MEMBER:/etc/pve/corosync.conf /etc/corosync/corosync.conf && systemctl restart corosync`, where MEMBER is a host that stayed on",

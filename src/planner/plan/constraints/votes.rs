@@ -2,11 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use spot_messages::{Text, text};
 use spot_model::HostName;
 
 use crate::facts::{PlanResult, blocked};
 use crate::ledger::CountQDevice;
 use crate::plan::context::PlanContext;
+use crate::reasons::votes::votes_of;
+
+const ALL_ARE_ON: &str =
+    "leave it on; `spot quorum --advise` shows how the quorum could do without it";
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as
 /// voting; the gate decides by the votes that count at that moment.
@@ -28,11 +33,31 @@ pub fn votes_suffice(
         return Ok(());
     }
 
-    let leaving = members.difference(&staying).filter(|other| *other != host);
+    let leaving: Vec<_> = members.difference(&staying).filter(|other| *other != host).collect();
     let and_others: String =
-        leaving.map(|other| format!(" and {other}, which is leaving,")).collect();
+        leaving.iter().map(|other| format!(" and {other}, which is leaving,")).collect();
+    let hosts = format!("{host}{and_others}");
     let remaining = spot_model::quorum::votes(count.present);
-    blocked!("votes_short", hosts = format!("{host}{and_others}"), remaining, needed)
-        .host(host)
-        .lasting()
+
+    // The votes hold up no drain, but only what its user may do next.
+    let is_only_drained =
+        ctx.drained_by_command(host) && !ctx.ledger.host(host).is_sent_off_after_drain();
+    let block = if is_only_drained {
+        blocked!("votes_short/drain", host, hosts, remaining, needed)
+    } else {
+        blocked!("votes_short", hosts, remaining, needed).host(host)
+    };
+
+    if is_voter_absent(ctx) {
+        return block.lasting();
+    }
+    match leaving.into_iter().find(|other| ctx.drained_by_command(other)) {
+        Some(drained) => block.remedy(text!(CAUSES, "remedy/undrain", host = drained)).lasting(),
+        None => block.remedy(Text::from(ALL_ARE_ON)).lasting(),
+    }
+}
+
+/// Whether a host with votes is not on, so that waking it would add some.
+fn is_voter_absent(ctx: &PlanContext<'_>) -> bool {
+    ctx.seen.hosts.keys().any(|host| !ctx.seen.is_member(host) && votes_of(ctx, host) > 0)
 }
