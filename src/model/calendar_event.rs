@@ -100,6 +100,22 @@ impl CalendarEvent {
             .find(|at| *at > after)
     }
 
+    /// The same for a job of `vzdump.cron`. If its time is skipped when daylight saving time begins,
+    /// cron runs it right after the change.
+    pub fn next_by_cron_after(&self, after: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
+        let regular = self.next_after(after, zone)?;
+        let skips_a_run = |change: Timestamp| {
+            let just_before = change - 1.second();
+            let unchanged_clock = TimeZone::fixed(zone.to_offset(just_before));
+            let skipped = zone.to_offset(change).duration_since(zone.to_offset(just_before));
+            self.next_after(just_before, &unchanged_clock).is_some_and(|run| run < change + skipped)
+        };
+
+        let changes = zone.following(after).map(|change| change.timestamp());
+        let caught_up = changes.take_while(|change| *change < regular).find(|at| skips_a_run(*at));
+        Some(caught_up.unwrap_or(regular))
+    }
+
     /// The first of `zones` in which it has a run at `run`. PVE does not report the time zone of a
     /// schedule, but only its next run.
     pub fn zone_of_run(
@@ -108,7 +124,7 @@ impl CalendarEvent {
         mut zones: impl Iterator<Item = TimeZone>,
     ) -> Option<TimeZone> {
         let before = run.checked_sub(1.second()).ok()?;
-        zones.find(|zone| self.next_after(before, zone) == Some(run))
+        zones.find(|zone| self.next_by_cron_after(before, zone) == Some(run))
     }
 
     fn times(&self) -> impl Iterator<Item = (i16, i16)> {
@@ -243,6 +259,24 @@ mod tests {
 
         for odd in ["", "25:00", "moon 02:00", "monsoon", "2:60", "0/0", "02:30 mon", "*-13-01"] {
             assert_eq!(CalendarEvent::parse(odd), None, "{odd}");
+        }
+    }
+
+    #[test]
+    fn cron_runs_a_job_whose_time_is_skipped_right_after_the_change() {
+        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        for (schedule, after, expected) in [
+            ("02:30", "2026-03-28T12:00Z", "2026-03-29T01:00Z"),
+            ("02:30", "2026-03-29T01:00Z", "2026-03-30T00:30Z"),
+            ("03:30", "2026-03-28T12:00Z", "2026-03-29T01:30Z"),
+            ("mon 02:30", "2026-03-28T12:00Z", "2026-03-30T00:30Z"),
+            ("03:00", "2026-10-24T12:00Z", "2026-10-25T02:00Z"),
+        ] {
+            let event = CalendarEvent::parse(schedule).unwrap();
+            let run = event.next_by_cron_after(after.parse().unwrap(), &berlin).unwrap();
+
+            assert_eq!(run, expected.parse().unwrap(), "{schedule} after {after}");
+            assert!(event.zone_of_run(run, [berlin.clone()].into_iter()).is_some(), "{schedule}");
         }
     }
 }

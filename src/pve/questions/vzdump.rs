@@ -10,7 +10,7 @@ use crate::client::ReadError;
 
 impl ApiJob<'_> {
     /// PVE lists a job of `/etc/pve/vzdump.cron` with a schedule, but without its next run. That is
-    /// calculated as PVE does for the others: by the clock and the time zone of the `host` that
+    /// calculated by the clock and the time zone of the `host` that
     /// lists the jobs. It stays unknown if the host does not report those.
     pub(super) async fn calculate_next_runs(
         &mut self,
@@ -32,7 +32,7 @@ impl ApiJob<'_> {
 
         for job in jobs.iter_mut().filter(|job| job.untimed()) {
             job.next_run = CalendarEvent::parse(&job.schedule)
-                .and_then(|event| event.next_after(now.timestamp(), now.time_zone()));
+                .and_then(|event| event.next_by_cron_after(now.timestamp(), now.time_zone()));
         }
         Ok(())
     }
