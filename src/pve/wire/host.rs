@@ -96,7 +96,10 @@ pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {
 
     let for_disks = |entry: &Entry| StorageContent::parse(entry.content.as_deref()).holds_disks;
 
-    data::<Vec<Entry>>(body)?
+    // PVE lists the storages in another order each time.
+    let mut entries = data::<Vec<Entry>>(body)?;
+    entries.sort_by(|left, right| left.storage.cmp(&right.storage));
+    entries
         .into_iter()
         .filter(|entry| {
             entry.enabled != Some(false) && entry.active != Some(true) && for_disks(entry)

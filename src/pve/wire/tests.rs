@@ -301,3 +301,9 @@ fn an_uptime_that_cannot_be_true_counts_as_missing() {
     assert_eq!(status(86_400).unwrap().uptime_seconds, 86_400);
     assert!(status(370_000_000_000).is_err() && status(u64::MAX).is_err());
 }
+
+#[test]
+fn missing_storages_keep_their_order_from_one_response_to_the_next() {
+    let body = br#"{"data": [{"storage": "nas", "content": "images"}, {"storage": "films", "content": "images"}]}"#;
+    assert_eq!(storages_missing(body).unwrap(), ["films", "nas"]);
+}
