@@ -192,3 +192,9 @@ fn may_be_part_of_shutdown(task: &ObservedTask) -> bool {
     matches!(task.kind, TaskKind::StopAll | TaskKind::Stop | TaskKind::Migrate)
         && !matches!(task.starter, TaskStarter::Us | TaskStarter::Program)
 }
+
+/// Whether an error of PVE is a command line with its exit code. The cause then stands only in the
+/// log of the task.
+pub fn names_failed_command(error: &str) -> bool {
+    error.starts_with("command '")
+}

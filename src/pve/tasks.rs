@@ -4,6 +4,7 @@
 //! and looked up at the right host without a search.
 
 use jiff::Timestamp;
+use spot_model::task::names_failed_command;
 use spot_model::{
     CowArc, HostName, MigrationProgress, ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter,
     Vmid, outside_time,
@@ -254,8 +255,9 @@ const REASON_CHARACTERS: usize = 240;
 pub fn reason(lines: &[String]) -> Option<String> {
     lines.iter().enumerate().find_map(|(index, line)| {
         let (before, error) = line.split_once("ERROR: ")?;
-        // `TASK ERROR: …` only repeats the task's exit status.
-        if before.ends_with("TASK ") {
+        // `TASK ERROR: …` repeats the task's exit status, which helps only if it is a command whose
+        // output stands above it.
+        if before.ends_with("TASK ") && !names_failed_command(error) {
             return None;
         }
 
@@ -370,6 +372,18 @@ mod tests {
         ]);
         let expected = "can't migrate VM which uses local devices: hostpci0";
         assert_eq!(reason(&log).as_deref(), Some(expected));
+    }
+
+    #[test]
+    fn a_failed_connection_for_the_migration_network_is_explained_by_ssh() {
+        let cause = "ssh: connect to host 10.77.0.12 port 22: No route to host";
+        let log = lines(&[
+            cause,
+            "TASK ERROR: command '/usr/bin/ssh -e none -o 'BatchMode=yes' root@10.77.0.12 pvecm \
+             mtunnel -migration_network 10.78.0.0/24 -get_migration_ip' failed: exit code 255",
+        ]);
+
+        assert_eq!(reason(&log).as_deref(), Some(cause));
     }
 
     #[test]

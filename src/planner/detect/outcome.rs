@@ -14,6 +14,7 @@ use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::operation::{InFlight, Outcome};
 use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::task::names_failed_command;
 use spot_model::{
     Answer, CLOCK_SKEW, HostName, Observation, ObservationPart, ObservedGuest, ObservedTask,
     Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,
@@ -408,7 +409,9 @@ pub(super) fn task_without_cause(pending: PendingRequest<'_>) -> Option<String> 
     let TaskState::Ended { ok: false, exit_status, upid, .. } = migration_task(pending)? else {
         return None;
     };
-    RESULTS_WITHOUT_CAUSE.contains(&exit_status.as_str()).then_some(upid)
+    let lacks_cause =
+        RESULTS_WITHOUT_CAUSE.contains(&exit_status.as_str()) || names_failed_command(&exit_status);
+    lacks_cause.then_some(upid)
 }
 
 /// Task results that name no cause.
@@ -426,6 +429,9 @@ fn result_with_cause(
     let Some(upid) = task_without_cause(pending) else { return Some(exit_status.to_owned()) };
 
     match seen.answers.get(&Question::TaskReason(upid)).map(|stamped| &stamped.answer) {
+        Some(Ok(Answer::TaskReason(Some(reason)))) if names_failed_command(exit_status) => {
+            Some(reason.clone())
+        }
         Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{exit_status}: {reason}")),
         Some(Ok(_) | Err(_)) => Some(exit_status.to_owned()),
         None => {

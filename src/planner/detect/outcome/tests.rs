@@ -43,7 +43,12 @@ fn outcome_of(request: Request, ledger: &Ledger, seen: &Observation) -> Option<O
 /// The outcome at `now` of a container's migration whose task has ended well at second 96, if its
 /// target lists the container in this `state`.
 fn outcome_of_restart(now: u64, state: RunState) -> Option<Outcome> {
-    let mut seen = observation(now, ObservedGuest::plain(GuestKind::Ct, "host1".into(), state));
+    let seen = observation(now, ObservedGuest::plain(GuestKind::Ct, "host1".into(), state));
+    outcome_of_migration(seen, "OK")
+}
+
+/// The outcome of a container's migration whose task has ended at second 96.
+fn outcome_of_migration(mut seen: Observation, exit_status: &str) -> Option<Outcome> {
     seen.tasks.push(ObservedTask {
         upid: UPID.into(),
         host: "host3".into(),
@@ -53,7 +58,7 @@ fn outcome_of_restart(now: u64, state: RunState) -> Option<Outcome> {
         ha: false,
         label: String::new(),
         started: at(0),
-        exit_status: Some("OK".into()),
+        exit_status: Some(exit_status.into()),
         ended_at: Some(at(96)),
     });
 
@@ -116,4 +121,22 @@ fn a_list_from_the_second_in_which_a_migration_ends_proves_no_failure() {
 fn a_container_that_stays_stopped_on_its_target_has_failed_to_move() {
     let outcome = outcome_of_restart(120, RunState::Stopped);
     assert!(matches!(outcome, Some(Outcome::Failed { .. })), "{outcome:?}");
+}
+
+#[test]
+fn the_cause_from_the_log_replaces_a_failed_command() {
+    let command = "command '/usr/bin/ssh root@10.77.0.11 pvecm mtunnel' failed: exit code 255";
+    let cause = "ssh: connect to host 10.77.0.11 port 22: No route to host";
+    let guest = ObservedGuest::plain(GuestKind::Ct, "host3".into(), RunState::Running);
+    let mut seen = observation(120, guest);
+
+    let listed = seen.answers.remove(&Question::LiveGuests("host1".into())).unwrap();
+    seen.answers.insert(Question::LiveGuests("host3".into()), listed);
+    let answer = Ok(Answer::TaskReason(Some(cause.into())));
+    seen.answers
+        .insert(Question::TaskReason(UPID.into()), StampedAnswer { asked: seen.at, answer });
+
+    let outcome = outcome_of_migration(seen, command);
+    let Some(Outcome::Failed { sentence }) = outcome else { panic!("{outcome:?}") };
+    assert!(sentence.contains(cause) && !sentence.contains("pvecm"), "{sentence}");
 }
