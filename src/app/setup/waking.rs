@@ -140,8 +140,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             let choices =
                 ["I have fixed it: check again".to_owned(), "Go on without fixing it".to_owned()];
             if self.prompter.menu(
-                "spot does not change the network settings of a host itself. How do you want to \
-                 go on?",
+                "spot does not fix these problems itself. How do you want to go on?",
                 &choices,
                 0,
             )? != 0

@@ -105,13 +105,20 @@ pub fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
 
 /// What would shorten the next lease of this kind.
 fn shorter_lease(host: &HostName, code: &ReasonCode) -> Text {
+    // Without that key, such a wake counts as the power button.
+    let knock = format!("`knock: true` if another device wakes {host} with a wake-up packet");
     if *code == ReasonCode::LeaseAwake {
-        format!("choose an earlier end when you request {host}, or give it a shorter `lease:`")
-            .into()
-    } else if [ReasonCode::ByHand, ReasonCode::CameBack, ReasonCode::Knock].contains(code) {
+        format!(
+            "choose an earlier end when you request {host}, or shorten its `lease` in the policy"
+        )
+        .into()
+    } else if *code == ReasonCode::ByHand {
+        format!("set a shorter `lease:` for {host}, or {knock}").into()
+    } else if [ReasonCode::CameBack, ReasonCode::Knock].contains(code) {
         format!("set a shorter `lease:` for {host}").into()
     } else if *code == ReasonCode::GuestByHand {
-        "stop a guest that you have started when you no longer need it".into()
+        format!("stop a guest that you have started when you no longer need it, and set {knock}")
+            .into()
     } else {
         Text::default()
     }
@@ -129,4 +136,17 @@ pub(super) fn vote() -> OnCause {
 
 fn cause(kind: OnKind, code: &str, sentence: String, remedy: Text) -> OnCause {
     OnCause { kind, code: code.to_owned(), guest: None, sentence, remedy }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hours_that_a_wake_up_packet_may_have_caused_name_the_key_for_it() {
+        for code in [ReasonCode::ByHand, ReasonCode::GuestByHand] {
+            let remedy = shorter_lease(&"host3".into(), &code);
+            assert!(remedy.contains("`knock: true`"), "{remedy}");
+        }
+    }
 }
