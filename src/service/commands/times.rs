@@ -96,7 +96,9 @@ impl<'a> CommandForecast<'a> {
         let without_request =
             if is_on_anyway { WithoutRequest::OnAnyway } else { WithoutRequest::OffSooner };
         if self.outlook.end() <= off.earliest {
-            let why = self.cause_for_user(host, hours.cause_of_staying(until)?, earlier_end);
+            let cause = hours.cause_of_staying(until)?;
+            let is_own = self.is_own_request(host, cause, earlier_end);
+            let why = if is_own { EARLIER_REQUEST } else { cause };
             let end = if is_on_anyway {
                 format!(" for the next {DAYS} days ({why})")
             } else {
@@ -105,32 +107,28 @@ impl<'a> CommandForecast<'a> {
             return Some(TimeOn { end, without_request });
         }
 
-        let why = self.cause_for_user(host, hours.cause_of_end(until, off.earliest)?, earlier_end);
+        let cause = hours.cause_of_end(until, off.earliest)?;
+        let is_own = self.is_own_request(host, cause, earlier_end);
         let time = time_words(off.earliest, off.is_certain());
-        if is_on_anyway && why == EARLIER_REQUEST {
+        if is_on_anyway && is_own {
             let without_request = WithoutRequest::OnAsAskedEarlier;
             return Some(TimeOn { end: format!(" until {time}"), without_request });
         }
 
+        let why = if is_own { EARLIER_REQUEST } else { cause };
         let stays = if is_on_anyway { "" } else { ", and stays on" };
         Some(TimeOn { end: format!("{stays} until {time} ({why})"), without_request })
     }
 
-    /// `cause`, unless it is the user's own request that ends at `earlier_end`. The forecast is the
+    /// Whether `cause` is the user's own request that ends at `earlier_end`. The forecast is the
     /// same for everybody, so it has that request under the user's name.
-    fn cause_for_user<'c>(
-        &self,
-        host: &HostName,
-        cause: &'c str,
-        earlier_end: Option<Timestamp>,
-    ) -> &'c str {
+    fn is_own_request(&self, host: &HostName, cause: &str, earlier_end: Option<Timestamp>) -> bool {
         let views = self.after.status.hosts.iter().filter(|view| view.name == *host);
-        let is_own = views.flat_map(|view| &view.reasons).any(|reason| {
+        views.flat_map(|view| &view.reasons).any(|reason| {
             reason.code == ReasonCode::LeaseAwake
                 && reason.sentence == cause
                 && earlier_end.is_some_and(|end| reason.until == Some(end))
-        });
-        if is_own { EARLIER_REQUEST } else { cause }
+        })
     }
 
     /// When `host` would have gone off without a request that ends at `until`, if that request

@@ -168,7 +168,7 @@ impl TurnSnapshot<'_> {
     fn is_earlier_refusal(&self, command: &CommandView, block: &Blocked) -> bool {
         let declined = self.ledger.host(&command.host).declined.as_ref();
         retry_requested_at(self.ledger, &command.host).is_some()
-            && declined.is_some_and(|declined| declined.why == block.sentence)
+            && declined.is_some_and(|declined| declined.code == block.code)
     }
 
     /// Whether the next step of a command is to drain or power off a host that is on.
