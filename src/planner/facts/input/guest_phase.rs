@@ -12,6 +12,7 @@ mod tests;
 
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_model::{
     GuestKind, Observation, ObservedGuest, ObservedTask, REPORTED_WITHIN, RunState, TaskKind, Vmid,
 };
@@ -108,6 +109,17 @@ pub fn was_hibernated(vmid: Vmid, record: &GuestRecord, seen: &Observation) -> b
         Some(task) => task.kind == TaskKind::Hibernate,
         None => record.is_resumed || matches!(record.stopped(), Some((_, StopCause::Hibernated))),
     }
+}
+
+/// Until when PVE may list a guest as stopped although a task has started it since it stopped.
+pub fn start_unreported_until(
+    vmid: Vmid,
+    record: &GuestRecord,
+    seen: &Observation,
+) -> Option<Timestamp> {
+    let start = seen.start_of(vmid, record.last_event_at())?;
+    let ended = start.ended_at.filter(|_| start.succeeded() == Some(true))?;
+    Some(ended + REPORTED_WITHIN)
 }
 
 /// What the phase of one guest is derived from.

@@ -107,3 +107,14 @@ fn a_pause_right_after_a_migration_is_only_an_old_report() {
     assert_eq!(vm("paused", 14).after(TaskKind::Migrate, 28, 1).phase(), PausedByTask);
     assert_eq!(vm("paused", 74).after(TaskKind::Migrate, 88, 61).phase(), Paused);
 }
+
+#[test]
+fn a_guest_may_be_listed_as_stopped_for_seconds_after_its_start() {
+    let until = |case: Case| start_unreported_until(VM, &case.record, &case.seen);
+    let stopped = || vm("stopped", 0).hibernated();
+
+    let just_started = stopped().after(TaskKind::Start, 4, 2);
+    assert_eq!(until(just_started), Some(seconds_ago(2) + REPORTED_WITHIN));
+    assert_eq!(until(stopped().after(TaskKind::Start, 20_000, 19_990)), None);
+    assert_eq!(until(stopped()), None);
+}
