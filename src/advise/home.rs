@@ -167,11 +167,6 @@ impl Home {
         Ok(())
     }
 
-    /// Whether the policy sets `quorum.spare`, even if to zero.
-    pub fn names_spare(&self) -> bool {
-        self.draft.settings.get("quorum").is_some_and(|quorum| quorum.get("spare").is_some())
-    }
-
     pub fn set_spare(&mut self, votes: u32) -> Result<(), String> {
         self.draft.settings.entry("quorum".into()).or_insert(Value::Null)["spare"] = votes.into();
         self.policy = self.draft.policy()?;

@@ -123,7 +123,7 @@ impl Trial {
         let stuck = &advice.guests;
         let from = home.history_end() - WEEK;
         let mut assumed = Vec::new();
-        let Votes { hosts: votes, device: device_votes } = votes::counted(home);
+        let Votes { hosts: votes, device: device_votes, .. } = votes::counted(home);
         let mut policy = playable_policy(policy, device_votes > 0, &mut assumed);
         add_requests(&mut policy, home, advice, &mut assumed);
 

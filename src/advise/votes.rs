@@ -55,7 +55,7 @@ pub(super) fn counted(home: &Home) -> Votes {
         .collect();
     let device =
         home.findings.evidence().map_or(0, |evidence| written_device_votes(&evidence.conf));
-    Votes { hosts, device }
+    Votes { hosts, device, has_ha: home.findings.seen.has_ha_guests() }
 }
 
 /// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
@@ -131,19 +131,21 @@ fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize
     (may_sleep, off_together)
 }
 
-/// The spare votes with which the cluster outlasts the reboot of any host while others sleep.
-/// `None` if HA has no guests, if the policy keeps that many, or if a reboot costs the quorum even
-/// with all hosts on.
-pub fn spare_for_ha(home: &Home) -> Option<u32> {
-    let has_ha = home.findings.seen.has_ha_guests();
+/// The votes that are kept above the quorum.
+pub fn spare(home: &Home) -> u32 {
+    counted(home).spare(&home.policy)
+}
+
+/// The spare votes that HA would get by default, if the policy lets so many hosts sleep that fewer
+/// remain.
+pub fn missing_spare_for_ha(home: &Home) -> Option<u32> {
     let votes = counted(home);
-    let largest = votes.hosts.values().copied().max()?;
     let above_quorum = votes.all().saturating_sub(votes.all() / 2 + 1);
 
     let (may_sleep, _) = allowed_by_votes(home, &sleepers(home));
     let sleeping: u32 = may_sleep.iter().map(|host| votes.hosts[host]).sum();
-    let spare = above_quorum.saturating_sub(sleeping).max(home.policy.quorum().spare);
-    (has_ha && spare < largest && largest <= above_quorum).then_some(largest)
+    let remaining = above_quorum.saturating_sub(sleeping).max(votes.spare(&home.policy));
+    Some(votes.default_spare()).filter(|default| remaining < *default)
 }
 
 pub fn of(home: &Home) -> VoteAdvice {
@@ -197,7 +199,7 @@ fn quorum_advice(home: &Home) -> Option<(Advice, Conf)> {
     let advice = advise(&AdviceInput {
         conf: conf.clone(),
         awake: BTreeSet::from([awake]),
-        spare: home.policy.quorum().spare,
+        spare: spare(home),
         shared_storage: !seen.shared_disk_storages().is_empty(),
         has_ha: seen.has_ha_guests(),
         server_inside: None,
@@ -233,7 +235,7 @@ pub fn limit_sentence(home: &Home) -> String {
     let votes = counted(home);
     let is_default = votes.device == 0 && votes.hosts.values().all(|votes| *votes == 1);
     let present = if is_default { "one vote per host" } else { "the present votes" };
-    let spare = match home.policy.quorum().spare {
+    let spare = match spare(home) {
         0 => String::new(),
         spare => format!(" and {spare} to spare"),
     };

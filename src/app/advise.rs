@@ -13,7 +13,6 @@ pub(crate) mod report;
 mod review;
 mod saving;
 mod screen;
-mod spare;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
@@ -97,8 +96,6 @@ pub struct Occasion {
     pub file: Option<PathBuf>,
     /// `spot.yaml`, unless the policy is written for another place.
     pub config_file: Option<PathBuf>,
-    /// The present policy is the guess of `spot init`, so nothing in it is a choice of the owner.
-    pub is_starter: bool,
     /// The proposal is taken without a question.
     pub yes: bool,
 }
@@ -194,9 +191,8 @@ pub async fn agree(
     if scope != AdviceScope::NewHosts {
         home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
     }
-    // A script does not change the quorum of a policy that is in use, unless it says so.
-    if scope == AdviceScope::Everything || !yes || answers.spare.is_some() {
-        spare::choose(&mut home, &args, &occasion)?;
+    if let Some(spare) = answers.spare {
+        home.set_spare(spare).map_err(anyhow::Error::msg)?;
     }
 
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
@@ -299,7 +295,6 @@ async fn read_home(
         price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
         file,
-        is_starter: revision.files.iter().any(|file| crate::files::is_starter_policy(&file.text)),
         config_file: replaces_present_policy.then(|| config_file.to_owned()),
         yes,
     };
@@ -338,7 +333,9 @@ fn show(text: String) -> anyhow::Result<()> {
 pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
     if args.policy.is_none() {
         home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
-        spare::choose(&mut home, args, &occasion)?;
+        if let Some(spare) = args.answers.spare {
+            home.set_spare(spare).map_err(anyhow::Error::msg)?;
+        }
     }
 
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());

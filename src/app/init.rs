@@ -277,7 +277,7 @@ async fn offer_quorum_advice(
     let has_default_votes =
         !answers.standalone && answers.hosts.iter().all(|host| host.votes == Some(1));
     if !has_default_votes
-        || never_off(&policy, &Votes { hosts, device: 0 }, crate::now()).is_empty()
+        || never_off(&policy, &Votes { hosts, ..Votes::default() }, crate::now()).is_empty()
     {
         return Ok(());
     }

@@ -356,7 +356,7 @@ impl<'a> QuorumContext<'a> {
             present,
             needed,
             spare,
-            reserve: self.policy.quorum().spare,
+            reserve: self.bounds.spare,
             has_two_node: counted.is_some_and(|report| two_node_remark(report).is_some()),
             device: counted.and_then(|report| device(report)),
             hosts: self.seen.hosts.iter().map(host).collect(),

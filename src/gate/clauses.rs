@@ -73,6 +73,11 @@ impl ClauseInput<'_> {
         self.request.hosts()[0]
     }
 
+    /// The votes that must remain above the majority without this host.
+    fn spare(&self) -> u32 {
+        if self.bounds.spare_waived.contains(self.host()) { 0 } else { self.bounds.spare }
+    }
+
     fn guest(&self) -> Option<&ObservedGuest> {
         self.request.guest().and_then(|guest| self.seen.guests.get(&guest))
     }

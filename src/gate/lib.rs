@@ -63,6 +63,8 @@ pub struct Bounds {
     pub mode: Mode,
     /// Votes to keep above the bare majority.
     pub spare: u32,
+    /// Hosts that may go off although no vote is then spare.
+    pub spare_waived: BTreeSet<HostName>,
     pub evidence: EvidenceKind,
     /// Hosts that may be powered off now.
     pub may_power_off: BTreeSet<HostName>,

@@ -87,6 +87,7 @@ pub(crate) fn home(request: Request) -> World {
     let bounds = Bounds {
         mode: Mode::Act,
         spare: 0,
+        spare_waived: BTreeSet::new(),
         evidence: EvidenceKind::Runtime,
         may_power_off: all(),
         may_stop_guests: BTreeSet::from([Vmid(201)]),

@@ -14,8 +14,10 @@ section! {
     /// How spot protects the quorum when it powers hosts off.
     pub struct QuorumPolicy {
         /// spot powers a host off only if the cluster then still has this many votes more than the
-        /// quorum needs.
-        "spare" spare: u32 = SPARE, 0;
+        /// quorum needs. Without this key it is 0, unless the HA manager has guests. spot then keeps
+        /// the votes of the largest host to spare, but not against `spot down`, a drain, a test wake
+        /// or an outage.
+        "spare" spare: Option<u32> = SPARE, None;
         /// Hosts that always stay on for the quorum. Without this key, spot chooses which hosts
         /// stay on, and changes them as needed (voter rotation).
         "voters" voters: Vec<HostName> = HOSTS, Vec::new();

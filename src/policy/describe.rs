@@ -77,7 +77,15 @@ impl Describe for String {
     }
 }
 
-impl_describe!(value => value.to_string(); bool, u32, f64, HostName, Ipv4Addr);
+impl Describe for u32 {
+    const NONE: &'static str = "default";
+
+    fn describe(&self) -> String {
+        self.to_string()
+    }
+}
+
+impl_describe!(value => value.to_string(); bool, f64, HostName, Ipv4Addr);
 impl_describe!(_value => String::new(); TimeZone, Vec<Except>);
 
 impl Describe for Vec<Mac> {

@@ -18,6 +18,8 @@ use super::{HostSettings, Policy, outlook};
 pub struct Votes {
     pub hosts: BTreeMap<HostName, u32>,
     pub device: u32,
+    /// The HA manager has guests, so a loss of the quorum resets hosts.
+    pub has_ha: bool,
 }
 
 impl Votes {
@@ -25,9 +27,22 @@ impl Votes {
         self.hosts.values().fold(self.device, |sum, votes| sum.saturating_add(*votes))
     }
 
-    /// The majority, and the spare votes of the policy.
+    /// The majority, and the spare votes.
     pub fn needed(&self, policy: &Policy) -> u32 {
-        (self.all() / 2 + 1).saturating_add(policy.quorum().spare)
+        (self.all() / 2 + 1).saturating_add(self.spare(policy))
+    }
+
+    /// `quorum.spare`, or its default.
+    pub fn spare(&self, policy: &Policy) -> u32 {
+        policy.quorum().spare.unwrap_or_else(|| self.default_spare())
+    }
+
+    /// With HA, the spare votes with which the cluster outlasts the reboot of any host while others
+    /// sleep. There are none if such a reboot costs the quorum even with all hosts on.
+    pub fn default_spare(&self) -> u32 {
+        let largest = self.hosts.values().copied().max().unwrap_or(0);
+        let above_majority = self.all().saturating_sub(self.all() / 2 + 1);
+        if self.has_ha && largest <= above_majority { largest } else { 0 }
     }
 }
 
@@ -39,6 +54,8 @@ pub struct NeverOff {
     pub remaining: u32,
     /// The majority plus the spare votes.
     pub needed: u32,
+    /// The spare votes are those that HA gets by default.
+    pub spares_for_ha: bool,
 }
 
 impl NeverOff {
@@ -57,7 +74,12 @@ impl NeverOff {
         } else {
             &format!("{remaining} votes would remain")
         };
-        format!("with these votes {can}: {stay} and {needed} are needed")
+        let why = if self.spares_for_ha {
+            ", because spot keeps a spare vote for HA (`quorum.spare`)"
+        } else {
+            ""
+        };
+        format!("with these votes {can}: {stay} and {needed} are needed{why}")
     }
 }
 
@@ -103,6 +125,7 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
     let describe = |set: BTreeSet<&HostName>| NeverOff {
         remaining: votes_without(&set),
         needed,
+        spares_for_ha: policy.quorum().spare.is_none() && votes.default_spare() > 0,
         hosts: set.into_iter().cloned().collect(),
     };
     found.into_iter().take(REPORTED_AT_MOST).map(describe).collect()
@@ -211,7 +234,7 @@ mod tests {
     fn describe(policy: &str, votes: &[(&str, u32)], device: u32) -> String {
         let hosts = votes.iter().map(|(host, votes)| (HostName::from(*host), *votes)).collect();
         let now = "2026-11-28T12:00:00Z".parse().unwrap();
-        let found = never_off(&must_read(policy), &Votes { hosts, device }, now);
+        let found = never_off(&must_read(policy), &Votes { hosts, device, has_ha: false }, now);
         found.iter().map(NeverOff::sentence).collect::<Vec<_>>().join("\n")
     }
 
@@ -306,5 +329,24 @@ hosts:
             describe(&hosts, &votes, 0)
                 .contains("host9 can never be off together: 1 vote would remain")
         );
+    }
+
+    #[test]
+    fn ha_gets_a_spare_vote_by_default_wherever_one_can_help() {
+        for (host_votes, device, has_ha, spare) in [
+            (&[1, 1, 1][..], 0, true, 1),
+            (&[1, 1, 1], 0, false, 0),
+            (&[1, 1], 0, true, 0),
+            (&[1, 1], 1, true, 1),
+            (&[3, 1, 1], 0, true, 0),
+            (&[2, 2, 1, 1, 1], 0, true, 2),
+        ] {
+            let name = |number: u32| HostName::new(format!("host{number}"));
+            let hosts = (1..).map(name).zip(host_votes.iter().copied()).collect();
+            let votes = Votes { hosts, device, has_ha };
+
+            assert_eq!(votes.spare(&must_read(HOSTS)), spare, "{votes:?}");
+            assert_eq!(votes.spare(&must_read(&format!("{HOSTS}quorum: {{ spare: 0 }}\n"))), 0);
+        }
     }
 }

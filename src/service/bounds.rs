@@ -8,6 +8,7 @@
 mod commands;
 mod guests;
 mod services;
+mod spare;
 #[cfg(test)]
 mod tests;
 
@@ -249,7 +250,8 @@ pub fn bounds(
 
     Bounds {
         mode: settings.mode,
-        spare: policy.quorum().spare,
+        spare: policy.quorum().spare.unwrap_or_else(|| spare::for_ha(seen, ledger)),
+        spare_waived: spare::waived_for(policy, seen, ledger),
         evidence: EvidenceKind::from(policy.quorum().evidence),
         hooks_open: may_power_off
             .iter()

@@ -262,7 +262,7 @@ impl<S: Backend> Service<S> {
         let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
 
         plan.blocked.extend(closed.values().cloned());
-        plan.blocked.extend(self.never_off_together(policy, now));
+        plan.blocked.extend(self.never_off_together(policy, seen, now));
         if let Some(why) = self.listen_error.borrow().as_ref() {
             plan.blocked.push(blocked!("knock_deaf", why));
         }
@@ -367,14 +367,20 @@ impl<S: Backend> Service<S> {
 
     /// Hosts that the policy allows to be off together but the votes never do. The search covers
     /// months of windows, so it runs only when the policy or the votes change.
-    fn never_off_together(&mut self, policy: &Arc<Policy>, now: Moment) -> Vec<Blocked> {
+    fn never_off_together(
+        &mut self,
+        policy: &Arc<Policy>,
+        seen: &Observation,
+        now: Moment,
+    ) -> Vec<Blocked> {
         let ledger = self.store.ledger();
         // If the QDevice was never checked it may exist, and nothing is reported on a guess.
         let (Some((_, hosts)), Some(device)) = (&ledger.votes, ledger.device) else {
             return Vec::new();
         };
 
-        let votes = Votes { hosts: hosts.clone(), device: device.votes };
+        let votes =
+            Votes { hosts: hosts.clone(), device: device.votes, has_ha: seen.has_ha_guests() };
         let is_cached = self
             .never_off_together
             .as_ref()

@@ -309,6 +309,7 @@ fn bounds(seen: &Observation, known_off: BTreeSet<HostName>) -> Bounds {
     Bounds {
         mode: Mode::Act,
         spare: 0,
+        spare_waived: BTreeSet::new(),
         evidence: EvidenceKind::Runtime,
         may_power_off: seen.hosts.keys().cloned().collect(),
         may_stop_guests: BTreeSet::new(),

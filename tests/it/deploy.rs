@@ -704,7 +704,10 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     assert!(repository.commit("one to spare").0);
     assert!(push(signature).contains("202"));
     let line = service.says("it changes");
-    assert!(line.contains("(\"one to spare\" by Ada); it changes: spare votes 0 → 1"), "{line}");
+    assert!(
+        line.contains("(\"one to spare\" by Ada); it changes: spare votes default → 1"),
+        "{line}"
+    );
 
     repository.write("policies/home.yaml", &POLICY.replace("medium", "middling"));
     repository.git(&["add", "policies"]);

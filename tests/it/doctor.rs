@@ -708,7 +708,11 @@ hosts:
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
 ";
 
-    for (more, is_warned) in [("", true), ("accept: [ha_no_spare_vote]", false)] {
+    for (more, is_warned) in [
+        ("", false),
+        ("quorum: { spare: 0 }", true),
+        ("quorum: { spare: 0 }\naccept: [ha_no_spare_vote]", false),
+    ] {
         let home = Home::of(world, &format!("{hosts}{more}\n"));
         for command in ["doctor", "quorum"] {
             let (_, out, _) = home.spot(&[command]);

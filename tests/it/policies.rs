@@ -106,7 +106,8 @@ fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
         let even = votes.values().all(|votes| *votes == 1);
         assert!(even || storages.iter().all(|storage| storage["shared"] != true), "{policies}");
 
-        let votes = Votes { hosts: votes, device: u32::try_from(device).expect("a few") };
+        let votes =
+            Votes { hosts: votes, device: u32::try_from(device).expect("a few"), has_ha: false };
         let now = "2026-11-28T12:00:00Z".parse().expect("an instant");
         // With one vote each, hosts that cannot be off together take turns.
         let mut short = never_off(&policy, &votes, now);

@@ -683,6 +683,54 @@ fn the_missing_spare_vote_is_listed_at_once_and_named_by_down() {
     assert!(replies.contains("while host3 is off, no vote is spare"), "{replies}");
 }
 
+#[test]
+fn a_drain_that_the_votes_do_not_hold_up_is_not_called_blocked() {
+    let day = Said::of(&format!(
+        "{HOSTS}
+begins: Mon 08:00
+events: [{{ at: 'Mon 08:05', up: [host2, host3] }}, {{ at: 'Mon 08:20', drain: host1, yes: true }}]
+ends: Mon 08:30
+"
+    ));
+
+    let short = day.blocks("votes_short").pop().unwrap();
+    assert!(short.sentence.starts_with("the drain is not held up"), "{}", short.sentence);
+    assert!(short.remedy.starts_with("leave it on"), "{}", short.remedy);
+}
+
+#[test]
+fn a_guest_that_starts_at_boot_is_not_promised_to_stay_off() {
+    for (onboot, is_promised) in [(false, true), (true, false)] {
+        let day = Said::of(&format!(
+            "{HOSTS}
+guests: [{{ vmid: 130, kind: vm, host: host2, state: stopped, onboot: {onboot}, disks: [{{ storage: nas }}] }}]
+begins: Mon 08:00
+events:
+  - {{ at: 'Mon 08:01', up: host2 }}
+  - {{ at: 'Mon 08:05', up: 130, for: 1h }}
+  - {{ at: 'Mon 08:20', down: 130, yes: true }}
+ends: Mon 08:25
+"
+        ));
+
+        let replies = day.replies.borrow().join("; ");
+        assert_eq!(replies.contains("then stays off"), is_promised, "{replies}");
+        assert_eq!(replies.contains("Start at boot"), onboot, "{replies}");
+    }
+}
+
+#[test]
+fn the_status_says_that_a_host_stays_on_for_the_spare_vote() {
+    let status = Said::of_story("ha-keeps-a-spare-vote-without-a-key").last();
+
+    let reasons = &status.hosts[2].reasons;
+    assert!(
+        reasons.iter().any(|reason| reason.sentence.contains("to spare for HA")),
+        "{reasons:?}"
+    );
+    assert!(!status.has_problem("ha_no_spare_vote".into()));
+}
+
 /// A day on which guest 130 with these keys and this rule keeps host2 on after its window.
 fn day_with_staying_guest(keys: &str, rule: &str) -> Said {
     Said::of(&format!(

@@ -643,19 +643,19 @@ fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
 
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
-fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk() {
+fn with_ha_guests_a_spare_vote_is_kept_unless_the_owner_has_chosen_the_risk() {
     let guest = "guests:\n  - { vmid: 100, kind: vm, host: host1, ha: started }";
     let host =
         Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
 
     let (code, said, _) = host.setup(&UNTESTED);
     assert!(
-        code == 1 && said.contains("HA resets") && said.contains("--spare 0"),
+        code == 1 && said.contains("HA may reset") && said.contains("--spare 0"),
         "{code}: {said}"
     );
 
     let proposal = || host.home.run(&["advise", "--yes", "--json"]).1;
-    assert!(proposal().contains("spare: 1"));
+    assert!(!proposal().contains("spare: "));
     let (code, said, _) = host.setup(&["--yes", "--test-wake=no", "--spare=0"]);
     assert!(code == 0 && said.contains("up --all` before every reboot"), "{code}: {said}");
     assert!(proposal().contains("spare: 0"));

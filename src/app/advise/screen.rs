@@ -388,14 +388,14 @@ fn has_rule_for_all(review: &Review) -> bool {
 }
 
 fn spare_vote_remark(home: &Home) -> Option<String> {
-    if let Some(votes) = votes::spare_for_ha(home) {
+    if let Some(votes) = votes::missing_spare_for_ha(home) {
         let risk = phrase!(ADVISE, "spare/risk");
         return Some(format!(
             "{risk} Run `spot up --all` before every reboot, or keep a spare vote with `--spare \
              {votes}`."
         ));
     }
-    let votes = home.policy.quorum().spare;
+    let votes = votes::spare(home);
     (votes > 0).then(|| {
         format!(
             "Votes kept above the quorum: {votes}. With `--spare 0` more hosts may sleep, but HA \

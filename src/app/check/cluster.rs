@@ -347,7 +347,8 @@ fn configured_votes(view: &ClusterView) -> Option<Votes> {
         Some(Answer::ConfiguredVotes(file)) => file.hosts.clone(),
         Some(_) | None => return None,
     };
-    Some(Votes { hosts, device: reported_device_votes(&view.seen).or(view.qdevice_votes)? })
+    let device = reported_device_votes(&view.seen).or(view.qdevice_votes)?;
+    Some(Votes { hosts, device, has_ha: view.seen.has_ha_guests() })
 }
 
 /// The votes of the QDevice as a host's report shows them.

@@ -215,7 +215,11 @@ fn votes(
 
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as
     // for the service and `spot check --live`.
-    let votes = Votes { hosts: file.hosts.clone(), device: qdevice_votes(evidence) };
+    let votes = Votes {
+        hosts: file.hosts.clone(),
+        device: qdevice_votes(evidence),
+        has_ha: doctor.seen.has_ha_guests(),
+    };
     let found = never_off(policy, &votes, crate::now());
     if found.is_empty() {
         results.good("the votes allow every power-off that the policies plan");

@@ -308,10 +308,6 @@ fn policy(answers: &InitAnswers) -> String {
             by_day.join(", ")
         );
     }
-
-    if !answers.standalone {
-        out += "\nquorum:\n  spare: 0            # votes to keep above the bare majority after every power-off\n";
-    }
     out
 }
 

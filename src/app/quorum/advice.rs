@@ -126,6 +126,7 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     let mut input = advice_input(&policy, conf);
     input.shared_storage = !seen.shared_disk_storages().is_empty();
     input.has_ha = seen.has_ha_guests();
+    input.spare = ctx.bounds.spare;
     input.server_inside = ctx.qnetd_hosts.first().map(ToString::to_string);
     input.server = report.conf.device.as_ref().and_then(|device| device.server.clone());
     print_advice(args, seen.cluster.clone(), &input, &report.conf.text, &policy)
@@ -150,7 +151,7 @@ fn advice_input(policy: &Policy, conf: Conf) -> AdviceInput {
     AdviceInput {
         conf,
         awake,
-        spare: policy.quorum().spare,
+        spare: policy.quorum().spare.unwrap_or(0),
         shared_storage: false,
         has_ha: false,
         server_inside: None,

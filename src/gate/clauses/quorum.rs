@@ -213,7 +213,7 @@ fn votes_as_counted(input: &ClauseInput<'_>) -> ClauseResult {
     let Some(evidence) = input.evidence() else { return ClauseResult::Pass };
 
     let tally = what_stays(input, &evidence);
-    refuse_if(!tally.keeps(input.bounds.spare), || {
+    refuse_if(!tally.keeps(input.spare()), || {
         let sentence = too_few_votes(input, &tally);
         if let Some(problem) = why_device_is_silent(input, &evidence, &tally) {
             return refuse_as(&problem, format!("{sentence}; {problem}"));
@@ -262,7 +262,7 @@ pub(crate) fn quorum_check(input: &ClauseInput<'_>) -> Option<QuorumCheck> {
         from_qdevice: tally.credit,
         expected,
         needed: tally.needed,
-        spare: input.bounds.spare,
+        spare: input.spare(),
         by_configured_votes: input.bounds.evidence == EvidenceKind::Configured,
     })
 }
@@ -298,7 +298,7 @@ fn votes_as_configured(input: &ClauseInput<'_>) -> ClauseResult {
     };
 
     let tally = what_stays_as_configured(input, votes, device);
-    refuse_if(!tally.keeps(input.bounds.spare), || {
+    refuse_if(!tally.keeps(input.spare()), || {
         refuse!(
             "votes",
             why = too_few_votes(input, &tally),
@@ -341,7 +341,7 @@ fn remedy_for_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> Text {
 fn too_few_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> String {
     let stops = input.leaving_hosts();
     let names: Vec<&str> = stops.iter().map(HostName::as_str).collect();
-    let spare = match input.bounds.spare {
+    let spare = match input.spare() {
         0 => String::new(),
         votes => format!(" and {votes} to spare"),
     };
@@ -362,7 +362,7 @@ fn why_device_is_silent(
 ) -> Option<VoteProblem> {
     let conf = &evidence.values().next()?.conf;
     let with_device = VoteTally { credit: written_device_votes(conf), ..tally.clone() };
-    let missed = tally.credit == 0 && with_device.keeps(input.bounds.spare);
+    let missed = tally.credit == 0 && with_device.keeps(input.spare());
     if missed { vote_problem(input, evidence, OpenQuestion::Device) } else { None }
 }
 
@@ -483,7 +483,7 @@ fn evidence_if_device_is_needed<'c>(
     };
 
     let without_device = VoteTally { credit: 0, ..what_stays(input, &evidence) };
-    if without_device.keeps(input.bounds.spare) { None } else { Some(evidence) }
+    if without_device.keeps(input.spare()) { None } else { Some(evidence) }
 }
 
 fn uses_lms(view: &Evidence) -> bool {

@@ -297,7 +297,7 @@ mod tests {
         let names: Vec<&str> =
             read.files.iter().map(|f| f.name.rsplit('/').next().unwrap()).collect();
         assert_eq!((names, read.faults.len()), (vec!["C.YAML", "a.yaml", "b.yml"], 0));
-        assert_eq!(read.read().policy.unwrap().quorum().spare, 1);
+        assert_eq!(read.read().policy.unwrap().quorum().spare, Some(1));
         assert_eq!(read_folder(&folder.path().join("a.yaml")).files.len(), 1);
     }
 

@@ -4,5 +4,6 @@ pub mod cost;
 pub(crate) mod logins;
 pub mod readiness;
 pub mod sender;
+pub mod spare;
 pub mod wake_card;
 pub mod ways;

@@ -92,7 +92,7 @@ fn policy(rng: &mut Rng) -> Policy {
         .collect();
 
     let quorum = QuorumPolicy {
-        spare: rng.u32(..2),
+        spare: Some(rng.u32(..2)),
         evidence: EvidencePolicy::Runtime,
         rescue: one_of(rng, &[Rescue::Wake, Rescue::Tell]),
         qnetd: None,

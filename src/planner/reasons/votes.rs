@@ -20,6 +20,7 @@ use spot_policy::Rescue;
 use super::reason::wake_blocks::is_frozen_or_drained_against;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::facts::hosts::cost::costs;
+use crate::facts::hosts::spare;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::{kept_off, pause_against, pauses};
 use crate::facts::{Facts, leases};
@@ -40,6 +41,10 @@ pub struct QuorumHosts {
     /// The votes that the chosen ones must have together: what the quorum needs beyond those of
     /// the fixed voters.
     pub open_votes: u32,
+    /// The spare votes among them that are kept for HA by default.
+    default_spare: u32,
+    /// The hosts that are no candidates, because such spare votes do not keep them on.
+    pub excused: BTreeSet<HostName>,
     /// Hosts whose votes would help, but with `rescue: tell` they are only reported.
     pub reported_only: BTreeSet<HostName>,
     /// No host that can be woken would restore quorum.
@@ -94,8 +99,17 @@ impl QuorumHosts {
 
     fn reason_of_voter(&self, facts: &Facts<'_>, host: &HostName) -> Reason {
         let since = needed_since(facts, host);
-        if !facts.ledger.host(host).member {
-            return Reason::new(ReasonSource::Rescue, coded!(REASONS, "rescue"), since);
+        let is_member = facts.ledger.host(host).member;
+        let sentence = if self.default_spare > 0 && facts.seen.quorate == Some(true) {
+            let (code, for_quorum) = coded!(REASONS, "votes");
+            (code, format!("{for_quorum}, with a vote to spare for HA"))
+        } else if is_member {
+            coded!(REASONS, "votes")
+        } else {
+            coded!(REASONS, "rescue")
+        };
+        if !is_member {
+            return Reason::new(ReasonSource::Rescue, sentence, since);
         }
 
         // Guests move only to a usual voter, not to a host that has the vote because it is on
@@ -105,7 +119,7 @@ impl QuorumHosts {
         let gets_guests =
             self.is_usual(host) && is_explained && is_lasting_voter(facts, host, since);
         let guests = if gets_guests { GuestScope::All } else { GuestScope::None };
-        Reason { guests, ..Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), since) }
+        Reason { guests, ..Reason::new(ReasonSource::Votes, sentence, since) }
     }
 }
 
@@ -145,6 +159,10 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         return QuorumHosts { usual: hosts.clone(), hosts, in_vain, ..QuorumHosts::default() };
     }
 
+    let (default_spare, excused) = spare_and_excused(facts, &available, needed);
+    available.retain(|host| !excused.contains(*host));
+    let needed = needed + default_spare;
+
     let (fixed, candidates): (Vec<&HostName>, Vec<&HostName>) =
         available.iter().partition(|host| is_fixed(facts, host));
     let reliable = fixed.into_iter().filter(|host| vote_is_expected(facts, host));
@@ -158,7 +176,42 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         .partition(|host| may_wake || facts.ledger.host(host).member);
 
     let candidates = candidates.into_iter().cloned().collect();
-    QuorumHosts { hosts, usual, candidates, open_votes, reported_only, in_vain: false }
+    QuorumHosts {
+        hosts,
+        usual,
+        candidates,
+        open_votes,
+        default_spare,
+        excused,
+        reported_only,
+        in_vain: false,
+    }
+}
+
+/// The spare votes to keep for HA by default, and the `available` hosts that may go off in spite of
+/// them. While the quorum itself needs such a host, no vote is kept to spare.
+fn spare_and_excused(
+    facts: &Facts<'_>,
+    available: &[&HostName],
+    needed: u32,
+) -> (u32, BTreeSet<HostName>) {
+    let spare = spare::by_default(facts);
+    if spare == 0 {
+        return (0, BTreeSet::new());
+    }
+
+    let (excused, mut others): (Vec<&HostName>, Vec<&HostName>) = available
+        .iter()
+        .partition(|host| !is_fixed(facts, host) && spare::is_ordered_off(facts, host));
+    others.retain(|host| {
+        facts.ledger.host(host).member
+            && vote_is_expected(facts, host)
+            && !facts.ledger.is_powering_off(host)
+    });
+    if !excused.is_empty() && total_votes(facts, others) < needed {
+        return (0, BTreeSet::new());
+    }
+    (spare, excused.into_iter().cloned().collect())
 }
 
 /// Whether a host has just come up for an unknown cause. After an outage, the others follow it.
@@ -182,7 +235,7 @@ pub(crate) fn voters_when_others_sleep(facts: &Facts<'_>) -> BTreeSet<HostName> 
         .cloned()
         .collect();
 
-    let spare = facts.policy.quorum().spare;
+    let spare = spare::named(facts) + spare::by_default(facts);
     for host in sleepers {
         let count = facts.ledger.vote_count(&on, CountQDevice::Always);
         if count.is_some_and(|count| count.present < count.needed.saturating_add(spare)) {
@@ -192,7 +245,7 @@ pub(crate) fn voters_when_others_sleep(facts: &Facts<'_>) -> BTreeSet<HostName> 
     on
 }
 
-/// The votes that the hosts of the policy must have together.
+/// The votes that the hosts of the policy must have together, without those for HA by default.
 fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
     // Without any host, the votes present are those of the QDevice.
     let count = facts.ledger.vote_count(&BTreeSet::new(), CountQDevice::IfVoting)?;
@@ -200,7 +253,7 @@ fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
     let needed = if corosync_waits_for_all(facts, &members, count.expected) {
         count.expected
     } else {
-        count.needed.saturating_add(facts.policy.quorum().spare).saturating_sub(count.present)
+        count.needed.saturating_add(spare::named(facts)).saturating_sub(count.present)
     };
 
     // Hosts that are not in the policy stay as they are.
@@ -220,7 +273,8 @@ fn corosync_waits_for_all(facts: &Facts<'_>, members: &BTreeSet<HostName>, expec
 
 /// The host to wake so that `host` may go off, if the other hosts that are on lack its votes.
 pub fn stand_in(facts: &Facts<'_>, host: &HostName) -> Option<HostName> {
-    let QuorumHosts { candidates, open_votes, .. } = quorum_hosts(facts);
+    let QuorumHosts { candidates, open_votes, default_spare, .. } = quorum_hosts(facts);
+    let open_votes = open_votes.saturating_sub(default_spare);
     let (on, off): (Vec<&HostName>, Vec<&HostName>) =
         candidates.iter().partition(|other| facts.seen.is_member(other));
     let remaining = total_votes(facts, on.iter().copied().filter(|other| *other != host));

@@ -80,7 +80,7 @@ fn every_key_is_parsed() {
     let host2 = policy.host(&"host2".into()).unwrap();
     assert_eq!((host2.macs.len(), &host2.serves[1]), (2, &Serves::Qnetd));
 
-    assert_eq!(policy.quorum().spare, 1);
+    assert_eq!(policy.quorum().spare, Some(1));
     assert_eq!(policy.migrations().bandwidth, Some(110 << 20));
     let friday: Timestamp = "2026-11-27T20:00:00Z".parse().unwrap();
     assert_eq!(policy.opening(&"host3".into(), friday, &[]).unwrap().0, "elsewhere");
@@ -96,7 +96,7 @@ fn omitted_keys_have_defaults() {
         (minutes(10), minutes(15), minutes(10))
     );
     assert_eq!((host.lease, host.enforce, host.ahead), (minutes(240), false, WakeAhead::Auto));
-    assert_eq!((policy.quorum().spare, policy.migrations().per_host), (0, 1));
+    assert_eq!((policy.quorum().spare, policy.migrations().per_host), (None, 1));
     assert_eq!(policy.migrations().bandwidth, None);
 }
 

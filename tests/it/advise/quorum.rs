@@ -84,8 +84,7 @@ fn guest_disks_on_shared_storage_leave_only_the_qdevice() {
 #[ignore = "slow; tests/run advise runs it"]
 fn with_ha_guests_neither_change_is_recommended() {
     let home = Home::without_policy(&WORLD.replace("name: router,", "ha: started,"), SPEED);
-    // The first answer declines the spare vote.
-    let (code, out, err) = typed(&home, &["n", "5", "", "q"]);
+    let (code, out, err) = typed_with(&home, &["--spare=0"], &["5", "", "q"]);
     assert!(code == 0 && out.contains("Type 5 for details"), "{out}{err}");
     assert!(out.contains("watchdog") && out.contains("neither is recommended"), "{out}");
     assert!(!out.contains("how to save") && !out.contains("pvecm"), "{out}");

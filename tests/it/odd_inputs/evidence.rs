@@ -100,6 +100,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
     let bounds = Bounds {
         mode: Mode::Act,
         spare: 0,
+        spare_waived: BTreeSet::new(),
         evidence: EvidenceKind::Runtime,
         may_power_off: seen.hosts.keys().cloned().collect(),
         may_stop_guests: BTreeSet::new(),

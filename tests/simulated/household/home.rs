@@ -338,7 +338,8 @@ impl Home {
             home.story["policy"]["hosts"]["host1"] = json!({ "tier": "low" });
         }
         if shape == Shape::Pair {
-            home.story["policy"]["quorum"] = json!({ "qnetd": "outside" });
+            // With the spare vote that HA gets by default, neither host could sleep.
+            home.story["policy"]["quorum"] = json!({ "qnetd": "outside", "spare": 0 });
         }
 
         for host in home.sleepers.clone() {

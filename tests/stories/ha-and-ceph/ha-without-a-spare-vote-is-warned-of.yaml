@@ -1,5 +1,5 @@
 # With an HA guest and three equal votes, a reboot during the sleep of host3 would reset the remaining host. The owner
-# is warned once, and host3 sleeps as before. With the spare vote that the warning proposes, it stays on.
+# accepts that, and is warned once. With the spare vote that the warning proposes, it stays on.
 home: equals
 hosts: [{ name: host3, state: off }]
 guests: [{ vmid: 101, ha: started }]
@@ -9,6 +9,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, lease: 10m }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, lease: 10m }
+  quorum: { spare: 0 }
   policies: [{ name: job, hosts: [host3], run: [{ from: "09:00", for: 40m }] }]
 begins: Mon 08:00
 events:

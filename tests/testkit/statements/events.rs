@@ -233,7 +233,8 @@ impl Home<'_> {
             .filter(|host| host.phase == Phase::Up && self.is_always_on(&host.name))
             .map(|host| host.votes)
             .sum();
-        let spare = self.published.policy.as_ref().map_or(0, |policy| policy.quorum().spare);
+        let policy = self.published.policy.as_ref();
+        let spare = policy.and_then(|policy| policy.quorum().spare).unwrap_or(0);
         self.world.hosts().any(|host| host.votes > 0 && hosts.contains(&host.name))
             && self.published.status.votes.needed.is_none_or(|needed| votes < needed + spare)
     }

@@ -41,7 +41,6 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let home = Home::new(findings, &files, setting).map_err(anyhow::Error::msg)?;
 
     let occasion = Occasion {
-        is_starter: false,
         price: Some(super::page::price()),
         mode: Mode::DryRun,
         price_follows_signal: false,

@@ -116,7 +116,9 @@ fn poll(source: &mut PolicySource) -> Option<SourceUpdate> {
 
 fn taken(source: &mut PolicySource) -> (Commit, u32) {
     match poll(source) {
-        Some(SourceUpdate::Valid { policy, commit, .. }) => (commit, policy.quorum().spare),
+        Some(SourceUpdate::Valid { policy, commit, .. }) => {
+            (commit, policy.quorum().spare.unwrap_or(0))
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -131,7 +133,7 @@ fn refused(source: &mut PolicySource) -> String {
 fn remembered(source: &PolicySource) -> Option<(String, u32)> {
     match source.remembered() {
         Some(SourceUpdate::Remembered { policy, commit }) => {
-            Some((commit.id, policy.quorum().spare))
+            Some((commit.id, policy.quorum().spare.unwrap_or(0)))
         }
         None => None,
         other => panic!("{other:?}"),

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use spot_messages::{Text, text};
 use spot_model::HostName;
 
+use crate::facts::hosts::spare;
 use crate::facts::{PlanResult, blocked};
 use crate::ledger::CountQDevice;
 use crate::plan::context::PlanContext;
@@ -28,7 +29,7 @@ pub fn votes_suffice(
     });
 
     let Some(count) = ctx.ledger.vote_count(&staying, CountQDevice::Always) else { return Ok(()) };
-    let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
+    let needed = count.needed.saturating_add(spare::without(ctx, host));
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());
     }

@@ -386,9 +386,10 @@ fn may_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     votes_of(ctx, host) > 0 && ctx.ledger.host(host).hold.is_none()
 }
 
-/// When a host that was shut down manually can be a voter again.
+/// When a host that was shut down manually, or is excused from a spare vote, can be a voter again.
 fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let stays_down = ctx.shut_down_manually(host).is_some() && !ctx.request_ends_shutdown(host);
+    let stays_down = ctx.quorum_hosts.excused.contains(host)
+        || (ctx.shut_down_manually(host).is_some() && !ctx.request_ends_shutdown(host));
     if !may_vote(ctx, host) || !stays_down {
         return None;
     }
