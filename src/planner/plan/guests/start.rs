@@ -17,6 +17,7 @@ use super::pacing::migrate;
 use super::stopping::startup_order;
 use super::undo::{is_stopped_by_failed_move, target_after_failed_move};
 use crate::facts::backups::backup_resume;
+use crate::facts::input::guest_phase::start_unreported_until;
 use crate::facts::priority::outage;
 use crate::facts::storages::served::served;
 use crate::facts::windows::timed;
@@ -564,6 +565,13 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         let block = guest_waits_block(vmid, host, phrase!(CAUSES, "startall", host))
             .part(&Blocked::IN_TURN);
         return block.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
+    }
+    // The last guests of that `startall` are still listed as stopped when it ends.
+    let unreported_until = start_unreported_until(vmid, guest.record, ctx.seen);
+    if guest.record.should_run()
+        && unreported_until.is_some_and(|until| ctx.set_timer(until).is_running())
+    {
+        return Err(Blocker::AwaitingData);
     }
 
     copies::may_start(ctx, guest)?;
