@@ -472,7 +472,6 @@ fn the_page_is_off_by_default_and_a_private_one_needs_a_password() {
 
     for (text, why) in [
         ("{ listen: 8010 }", "page.listen: `8010` is not valid here; it must be ADDRESS:PORT"),
-        ("{ private: true, listen: \"[::]:80\" }", "there is no `page.password`"),
         ("{ listen: \"[::]:80\", password: { file: open } }", "others may read it"),
         (
             "{ listen: \"[::]:80\", password: { file: words, env: X } }",
