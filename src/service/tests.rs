@@ -319,7 +319,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let shown = report.status().hosts.iter().find(|shown| shown.name.as_str() == "host3").unwrap();
     assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::On)));
     assert_eq!(shown.wake.as_ref().unwrap().wake_rounds, 1);
-    assert_eq!(shown.lease.as_ref().unwrap().by, "anna");
+    assert_eq!(shown.leases[0].by, "anna");
     assert!(report.revisit.since(home.service.backend.now()) <= BUSY_INTERVAL);
 }
 

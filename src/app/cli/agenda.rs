@@ -595,6 +595,7 @@ policies:
             closes: None,
             cheapest: None,
             paused: false,
+            chore: None,
             remaining: Vec::new(),
         };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
