@@ -16,6 +16,7 @@ use crate::facts::backups::backup_needs;
 use crate::facts::power_cycle::{power_cycle_time, shortest_sleep, sleep_before_backups};
 use crate::facts::priority::pause::{allows_staying_on, paused};
 use crate::facts::windows::timed;
+use crate::ledger::SHORTEST_SLEEP;
 
 /// On a host that is on already, a backup server gets at least this long to start.
 const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
@@ -151,15 +152,15 @@ fn backup_servers(
 
 /// How long before its opening a window counts as a reason. For a host that is off, that is the
 /// time it needs to wake. A host that is on stays on unless it could sleep for half an hour and for
-/// its `min_off`. The half hour is waived once guests have been stopped for the sleep, because they
-/// are interrupted already.
+/// its `min_off`. The half hour is waived once guests have been stopped or moved for the sleep,
+/// because they would only return.
 pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &HostSettings) -> Duration {
     let record = facts.ledger.host(host);
     if !record.member {
         return facts.lead(host);
     }
 
-    let sleep = if are_guests_interrupted(facts, host) {
+    let sleep = if are_guests_interrupted(facts, host) || are_guests_moving_out(facts, host) {
         power_cycle_time(record, settings)
     } else {
         shortest_sleep(record, settings)
@@ -173,4 +174,14 @@ fn are_guests_interrupted(facts: &Facts<'_>, host: &HostName) -> bool {
     facts.ledger.stopped_for_power_off(host).is_some_and(|stopped| {
         facts.guests_on(host).filter_map(|guest| guest.record.runs()).all(|run| run.at <= stopped)
     })
+}
+
+/// Whether `host` is being drained, or its drain has just moved a guest that is still away.
+fn are_guests_moving_out(facts: &Facts<'_>, host: &HostName) -> bool {
+    let ledger = facts.ledger;
+    ledger.draining(host)
+        || facts.guests().filter(|guest| guest.host != *host).any(|guest| {
+            let left_at = ledger.evictions.left_at(guest.vmid, host);
+            left_at.is_some_and(|left| facts.now < left + SHORTEST_SLEEP)
+        })
 }
