@@ -240,14 +240,9 @@ pub fn refused_policy_sentence(why: &str) -> String {
     format!("a newer policy was refused, the last valid one stays: {why}")
 }
 
-/// What to do about a policy that was refused because of `why`.
-pub fn refused_policy_remedy(why: &str) -> &'static str {
-    if why.contains(spot_messages::MAY_NOT_READ) {
-        "run spot reload after the fix; spot check does not show this error to root"
-    } else {
-        "spot check shows every error with its line"
-    }
-}
+/// What to do about a policy that was refused.
+pub const REFUSED_POLICY_REMEDY: &str =
+    "spot check shows every error in the files with its line; run spot reload after the fix";
 
 /// Says that the policies cannot be fetched. The command line shows the same sentence.
 pub fn unreached_policy_sentence(why: &str, status: &Status) -> String {
@@ -269,7 +264,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
     }
     if let Some(why) = &status.policy.refused {
         let sentence = refused_policy_sentence(why);
-        let remedy = refused_policy_remedy(why);
+        let remedy = REFUSED_POLICY_REMEDY;
         found.extend(Alert::defined(AlertTopic::PolicyRefused.cluster_key(), sentence, remedy));
     }
     if let Some(why) = &status.policy.unreached {

@@ -7,7 +7,7 @@ use spot_io::policy_source::{PolicySource, Reachability, SourceUpdate};
 use spot_planner::status::{PolicyView, Published, ServiceTrouble};
 use spot_policy::text::Diagnostic;
 use spot_service::PolicyUpdate;
-use spot_service::alerts::{refused_policy_remedy, refused_policy_sentence};
+use spot_service::alerts::{REFUSED_POLICY_REMEDY, refused_policy_sentence};
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::terminal::output;
@@ -147,7 +147,7 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
 fn trouble(source: &PolicySource, refusal: Option<&str>) -> Option<ServiceTrouble> {
     let (sentence, remedy) = match source.reach().and_then(|reach| reach.trouble.clone()) {
         Some(unreachable) => (unreachable, "run `spot reload` again after the fix"),
-        None => (refused_policy_sentence(refusal?), refused_policy_remedy(refusal?)),
+        None => (refused_policy_sentence(refusal?), REFUSED_POLICY_REMEDY),
     };
     Some(ServiceTrouble { sentence, remedy: remedy.to_owned() })
 }
