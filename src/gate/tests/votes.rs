@@ -218,3 +218,12 @@ fn the_last_look_needs_the_live_quorum_of_every_remaining_host() {
 
     assert_eq!(world.verdict(), "survivors_agree");
 }
+
+#[test]
+fn spare_votes_are_waived_only_for_the_host_that_the_bounds_name() {
+    for (waived, verdict) in [("host3", "cleared"), ("host2", "votes")] {
+        let mut world = changed(power_off(), |w| w.bounds.spare = 2);
+        world.bounds.spare_waived.insert(waived.into());
+        assert_eq!(world.verdict(), verdict);
+    }
+}

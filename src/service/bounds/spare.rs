@@ -64,3 +64,31 @@ pub(super) fn waived_for(
     };
     policy.hosts().keys().filter(is_waived).cloned().collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use jiff::Timestamp;
+    use spot_model::{GuestKind, Moment, ObservedGuest, RunState, Vmid};
+
+    use super::*;
+
+    #[test]
+    fn only_ha_guests_get_a_spare_vote_and_only_where_it_outlasts_a_reboot() {
+        for (ha, votes_of_host1, spare) in [("started", 1, 1), ("ignored", 1, 0), ("started", 3, 0)]
+        {
+            let at = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+            let mut seen = Observation::blank(at);
+            let mut guest = ObservedGuest::plain(GuestKind::Vm, "host1".into(), RunState::Running);
+            guest.ha = Some(ha.into());
+            seen.guests.insert(Vmid(100), guest);
+
+            let votes = [("host1", votes_of_host1), ("host2", 1), ("host3", 1)];
+            let votes = votes.map(|(host, votes)| (HostName::from(host), votes)).into();
+            let ledger = Ledger { votes: Some((1, votes)), ..Ledger::default() };
+
+            assert_eq!(for_ha(&seen, &ledger), spare, "{ha} {votes_of_host1}");
+        }
+    }
+}
