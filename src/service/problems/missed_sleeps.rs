@@ -82,7 +82,8 @@ impl MissedSleeps {
                 return None;
             }
 
-            let explained = remedy::explain(&facts, host, &causes);
+            let explained =
+                remedy::explain(&facts, host, &causes, nights.overdue_since().is_some());
             let mut block = match nights.overdue_since() {
                 Some(since) => {
                     let since = format!("{since:.0}");

@@ -247,6 +247,12 @@ impl HostNights {
                 .filter(|(guest, _)| (turn.use_of)(Some(**guest)) == Use::Active);
             let earliest = active.map(|(_, since)| *since).min();
             self.overdue_since = earliest.filter(|since| *since + WHOLE_DAY <= turn.now);
+
+            // A whole day shows more of the load than the night in which it was last judged.
+            let last_costs = self.missed.last_mut().filter(|_| self.overdue_since.is_some());
+            for cost in last_costs.into_iter().flatten().filter(|cost| is_use(&cost.cause)) {
+                cost.load = (turn.load_of)(cost.cause.guest).or(cost.load.take());
+            }
         }
     }
 

@@ -34,11 +34,13 @@ struct Diagnosis<'a> {
     step: Option<String>,
 }
 
-/// `causes` must not be empty, and begins with the one that has cost the most.
+/// `causes` must not be empty, and begins with the one that has cost the most. A host
+/// `is_overdue` if one use has kept it on for a day.
 pub(super) fn explain<'a>(
     facts: &Facts<'_>,
     host: &HostName,
     causes: &[MissedBy<'a>],
+    is_overdue: bool,
 ) -> Explanation<'a> {
     let largest = causes[0].cause;
     if !is_use(largest) {
@@ -59,7 +61,7 @@ pub(super) fn explain<'a>(
     noisy.sort_by_key(|diagnosis| diagnosis.cause.guest);
 
     match &noisy[..] {
-        [] => name_causes(host, causes),
+        [] => name_causes(host, causes, is_overdue),
         [only] => Explanation {
             cause: only.cause,
             because: format!(", because {}", only.sentence),
@@ -166,14 +168,19 @@ fn name_noisy<'a>(host: &HostName, cause: &'a OnCause, noisy: &[Diagnosis<'_>]) 
 }
 
 /// Says what each cause has cost, if none of them is a load that is never idle.
-fn name_causes<'a>(host: &HostName, causes: &[MissedBy<'a>]) -> Explanation<'a> {
+fn name_causes<'a>(host: &HostName, causes: &[MissedBy<'a>], is_overdue: bool) -> Explanation<'a> {
     let (uses, others): (Vec<_>, Vec<_>) = causes.iter().partition(|by| is_use(by.cause));
     let subject = |guest: Option<Vmid>| {
         guest.map_or("the host's own load".to_owned(), |vmid| format!("guest {vmid}"))
     };
     let waits =
         list(uses.iter().map(|by| format!("{} for {}", about(by.time), subject(by.cause.guest))));
-    let because = [format!(". In that time spot waited {waits}")]
+    let of_uses = if is_overdue {
+        format!(", because {} kept it busy", list(uses.iter().map(|by| subject(by.cause.guest))))
+    } else {
+        format!(". In those nights spot waited {waits}")
+    };
+    let because = [of_uses]
         .into_iter()
         .chain(others.iter().map(|by| by.cause.sentence.clone()))
         .collect::<Vec<_>>()
