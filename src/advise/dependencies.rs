@@ -2,11 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_model::{HostName, Vmid};
-use spot_planner::facts::input::storage_servers::{
-    Certainty, Server, StorageServer, StorageServers,
-};
-use spot_planner::facts::storages::served::MOUNTED;
+use spot_model::Vmid;
+use spot_planner::facts::input::storage_servers::{Server, Source, StorageServers};
 use spot_policy::Serves;
 
 use super::answers::{Answers, ChoiceKind};
@@ -38,22 +35,20 @@ pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
     home.findings.remote_storages.iter().filter(|storage| !is_served_by_host(storage)).collect()
 }
 
-/// The guest that is known or likely to serve a storage, by its address or name.
-fn found_server(home: &Home, storage: &RemoteStorage) -> Option<(Vmid, Certainty)> {
+/// The guest that serves a storage by the service's own search, and how that is known.
+fn found_server(home: &Home, storage: &RemoteStorage) -> Option<(Vmid, Source)> {
     let servers =
         StorageServers::find(Some(&home.policy), &home.findings.seen, &home.setting.ledger);
-    match servers.of(&storage.name)?.clone() {
-        StorageServer { server: Server::Guest(vmid), certainty } => {
-            home.uses.contains_key(&vmid).then_some((vmid, certainty))
-        }
-        StorageServer { server: Server::Host(_), .. } => None,
-    }
+    servers.of(&storage.name).find_map(|found| match found.server {
+        Server::Guest(vmid) => home.uses.contains_key(&vmid).then(|| (vmid, found.source.clone())),
+        Server::Host(_) => None,
+    })
 }
 
 /// The guest that is known to serve a storage.
 pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
-    let (vmid, certainty) = found_server(home, storage)?;
-    (certainty == Certainty::Known).then_some(vmid)
+    let (vmid, source) = found_server(home, storage)?;
+    (!source.is_clue()).then_some(vmid)
 }
 
 /// The [`found_server`], or else the only guest that looks like a server of this kind of storage.
@@ -207,32 +202,5 @@ impl DeclaredNeeds {
                 .flatten()
                 .any(|vmid| hosts_of_stopped.get(vmid) == Some(&guest.host));
         }
-    }
-
-    /// The NFS and SMB storages that would keep their stopped server running, because other hosts
-    /// mount them. Each comes with the host of its server.
-    pub(super) fn mounted_elsewhere<'a>(
-        &self,
-        home: &'a Home,
-        guests: &'a [StuckGuest],
-    ) -> Vec<(&'a str, &'a HostName)> {
-        home.findings
-            .remote_storages
-            .iter()
-            .filter(|storage| MOUNTED.contains(&storage.kind.as_str()))
-            .filter_map(|storage| {
-                let server = self.server_of(&storage.name)?;
-                let server = guests
-                    .iter()
-                    .find(|guest| guest.vmid == server && guest.chosen == ChoiceKind::Stop)?;
-                let is_elsewhere = home
-                    .findings
-                    .seen
-                    .storages
-                    .iter()
-                    .any(|other| other.name == storage.name && other.host != server.host);
-                is_elsewhere.then_some((storage.name.as_str(), &server.host))
-            })
-            .collect()
     }
 }

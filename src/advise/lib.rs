@@ -18,7 +18,6 @@ mod home;
 pub mod hosts;
 mod hours;
 mod jobs;
-pub mod mounts;
 pub mod needs;
 pub mod prices;
 pub mod proposal;

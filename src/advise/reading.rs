@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use jiff::tz::TimeZone;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
-use spot_planner::facts::input::storage_servers::{Server, StorageServer, StorageServers};
+use spot_planner::facts::input::storage_servers::{Server, StorageServers};
 use spot_planner::ledger::Ledger;
 use spot_policy::Policy;
 use spot_pve::{LoadSample, PveBackend, ReportFacts, Survey, SurveyedCluster, SurveyedJob};
@@ -260,14 +260,15 @@ async fn read_histories(
     found.into_inner()
 }
 
-/// The storages that hosts are known or likely to serve, by PVE's name of their host.
+/// The storages that hosts serve, by PVE's name of their host.
 fn served_by_hosts(
     seen: &Observation,
     servers: &StorageServers,
 ) -> BTreeMap<String, Vec<ServedStorage>> {
     let mut served: BTreeMap<String, Vec<ServedStorage>> = BTreeMap::new();
     for (storage, config) in seen.storage_configs().into_iter().flatten() {
-        if let Some(StorageServer { server: Server::Host(host), .. }) = servers.of(storage) {
+        for found in servers.of(storage) {
+            let Server::Host(host) = &found.server else { continue };
             let entry = ServedStorage::new(storage.clone(), &config.kind);
             served.entry(seen.node(host).to_owned()).or_default().push(entry);
         }
@@ -277,7 +278,7 @@ fn served_by_hosts(
 
 /// If PVE does not report its storages, there are none here.
 fn remote_storages(seen: &Observation, servers: &StorageServers) -> Vec<RemoteStorage> {
-    let may_be_in_guest = |name: &str, kind: &str| match servers.of(name) {
+    let may_be_in_guest = |name: &str, kind: &str| match servers.of(name).next() {
         Some(found) => matches!(found.server, Server::Guest(_)),
         None => ["nfs", "cifs", "pbs"].contains(&kind),
     };

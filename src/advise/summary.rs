@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_messages::{list, with_capital};
+use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::facts::input::dependencies::Dependencies;
 use spot_planner::plan::ImmobileGuest;
@@ -17,7 +17,6 @@ use super::choices::{self, StopRisk, StuckGuest};
 use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
 use super::hours::WeekHours;
-use super::mounts::{MountFix, OtherMounts};
 use super::proposal::after_choices;
 use super::replication::{ReplicationCheck, ReplicationConflict};
 use super::usage::RunPattern;
@@ -440,18 +439,6 @@ impl Summariser<'_> {
                      it."
                 ));
             }
-        }
-
-        for OtherMounts { storage, fix, .. } in self.advice.other_mounts(self.home) {
-            let fix = match fix {
-                MountFix::Restrict { command, .. } => format!(
-                    "`{command}` takes the storage away from those hosts, so that its server can stop"
-                ),
-                MountFix::Needed { step } => with_capital(&step),
-            };
-            found.push(format!(
-                "Other hosts mount {storage}, which keeps its server running. {fix}."
-            ));
         }
 
         (found, options)

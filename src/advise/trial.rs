@@ -23,7 +23,6 @@ use spot_story::play::{CompletedTurn, Hooks, Pace, Scenario, ScenarioEvent, Simu
 
 use super::home::Home;
 use super::jobs::longest_backup;
-use super::mounts::{MountFix, OtherMounts};
 use super::prices::link_speed;
 use super::proposal::after_choices;
 use super::votes;
@@ -159,7 +158,7 @@ impl Trial {
             add_habits(guest, home, &policy, from);
         }
         assume_about_ceph(&mut world, &advice.policy, &mut assumed);
-        add_storage_servers(&mut world, home, advice);
+        add_storage_servers(&mut world, advice);
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
 
@@ -320,16 +319,10 @@ fn assume_about_ceph(world: &mut Value, policy: &Policy, assumed: &mut Vec<Strin
     }
 }
 
-/// Tells the copy which guests serve its storages, and which hosts still mount them.
-fn add_storage_servers(world: &mut Value, home: &Home, advice: &WholeAdvice) {
-    let other_mounts = advice.other_mounts(home);
+/// Tells the copy which guests serve its storages.
+fn add_storage_servers(world: &mut Value, advice: &WholeAdvice) {
     for storage in items_of(world, "storages") {
         let server = storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
-        // The owner is assumed to have restricted the storage as advised.
-        let mounts = other_mounts.iter().find(|mounts| storage["name"] == mounts.storage);
-        if let Some(OtherMounts { fix: MountFix::Restrict { hosts, .. }, .. }) = mounts {
-            storage["hosts"] = json!(hosts);
-        }
         if let Some(server) = server {
             storage["served_by_guest"] = json!(server);
         }

@@ -1,9 +1,9 @@
 //! The whole advice for a home and the owner's answers, step by step.
 
 use spot_model::{HostName, Vmid};
+use spot_planner::facts::Blocked;
 use spot_planner::facts::guests::pve_settings::startup_changes;
 use spot_planner::facts::input::dependencies::Dependencies;
-use spot_planner::facts::{Blocked, Facts};
 use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_policy::Policy;
 
@@ -13,7 +13,6 @@ use super::deciding::{self, Deciding};
 use super::dependencies::DeclaredNeeds;
 use super::doors::{self, ProposedDoor};
 use super::home::Home;
-use super::mounts::{MountFix, OtherMounts};
 use super::needs::{self, HostNeeds};
 use super::proposal::{self, Proposal};
 use super::votes::{self, VoteAdvice};
@@ -153,27 +152,6 @@ impl WholeAdvice {
             &proposal::after_choices(home, &self.guests),
         );
         changes.into_iter().map(|change| (change.host, change.command)).collect()
-    }
-
-    /// The storages that would keep their stopped server running, because other hosts mount them.
-    pub fn other_mounts(&self, home: &Home) -> Vec<OtherMounts> {
-        let mounted = self.dependencies.mounted_elsewhere(home, &self.guests);
-        if mounted.is_empty() {
-            return Vec::new();
-        }
-
-        let seen = proposal::after_choices(home, &self.guests);
-        let facts = Facts::new(&self.policy, &seen, &home.setting.ledger, seen.at.civil);
-        mounted.into_iter().filter_map(|(name, host)| OtherMounts::of(&facts, name, host)).collect()
-    }
-
-    /// The commands that end those mounts, each with the host of the server.
-    pub fn unmount_commands(&self, home: &Home) -> Vec<(HostName, String)> {
-        let command = |mounts: OtherMounts| match mounts.fix {
-            MountFix::Restrict { command, .. } => Some((mounts.server_host, command)),
-            MountFix::Needed { .. } => None,
-        };
-        self.other_mounts(home).into_iter().filter_map(command).collect()
     }
 }
 

@@ -519,6 +519,7 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
     questions.extend(policy.map(|_| Question::BackupJobs));
 
     let seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
+    let seen = storages::look_up_servers(&mut backend, policy, seen).await;
 
     let mut further = storages::questions(&seen);
     if let Some(policy) = policy {

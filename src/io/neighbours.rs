@@ -1,11 +1,15 @@
 //! The kernel's neighbour table: which MAC address has answered for which IPv4 address. Reading it
-//! sends nothing, so it shows only the addresses that this machine talks to anyway.
+//! sends nothing, so it shows only the addresses that this machine has talked to.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddrV4};
+use std::time::Duration;
 
 use spot_model::{Mac, Neighbours};
+use spot_net::resolver::Resolver;
+use tokio::net::TcpStream;
+use tokio::time::timeout;
 
 use crate::arp_proxy::network::{ROUTES, gateways};
 
@@ -13,6 +17,19 @@ use crate::arp_proxy::network::{ROUTES, gateways};
 const TABLE: &str = "/proc/self/net/arp";
 /// `ATF_COM`: the address has answered.
 const COMPLETE: u32 = 0x2;
+/// A neighbour answers within milliseconds, and a working DNS server within a second.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The addresses of `name`; none if DNS does not answer in time and never has.
+pub async fn resolve(name: &str) -> Vec<IpAddr> {
+    let answer = timeout(ANSWER_TIMEOUT, Resolver::shared().addresses(name)).await;
+    answer.ok().and_then(Result::ok).unwrap_or_default()
+}
+
+/// Makes the kernel ask for the MAC address of `server`. It does so even if the connection fails.
+pub async fn contact(server: SocketAddrV4) {
+    let _ = timeout(ANSWER_TIMEOUT, TcpStream::connect(server)).await;
+}
 
 /// The neighbours of this machine; none if the kernel does not show them.
 pub fn read() -> Neighbours {

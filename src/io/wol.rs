@@ -237,6 +237,16 @@ impl Waker for NetworkWaker {
         crate::neighbours::read()
     }
 
+    async fn resolve(&self, name: &str) -> Vec<std::net::IpAddr> {
+        if self.has_wake_only() { Vec::new() } else { crate::neighbours::resolve(name).await }
+    }
+
+    async fn contact(&self, server: std::net::SocketAddrV4) {
+        if !self.has_wake_only() {
+            crate::neighbours::contact(server).await;
+        }
+    }
+
     fn has_wake_only(&self) -> bool {
         !self.wake_only.is_empty()
     }
@@ -385,5 +395,21 @@ mod tests {
             NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
         let why = waker.send_wake_packets(&[target]).await.unwrap_err();
         assert!(why.contains("is not a SecureOn password") && !why.contains("secret!"), "{why}");
+    }
+
+    #[tokio::test]
+    async fn a_storage_server_is_looked_up_and_contacted_only_without_wake_only() {
+        let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        server.set_nonblocking(true).unwrap();
+        let SocketAddr::V4(address) = server.local_addr().unwrap() else { unreachable!() };
+
+        for (wake_only, may_send) in [(vec![address.into()], false), (Vec::new(), true)] {
+            let waker = NetworkWaker::new(wake_only, |_| unreachable!());
+            waker.contact(address).await;
+
+            assert_eq!(server.accept().is_ok(), may_send);
+            // An address is resolved without asking DNS.
+            assert_eq!(waker.resolve("127.0.0.1").await.len(), usize::from(may_send));
+        }
     }
 }

@@ -15,6 +15,11 @@ pub const ROWS: &[Row] = &[
         "[spot down {host}]; with `busy_while:` in its policy it goes off when it is unused",
     ),
     (
+        "busy/needed",
+        "{host} waits for guest {needed}, which it needs when it boots",
+        "spot wakes {host} as soon as guest {needed} is ready",
+    ),
+    (
         "busy/storage",
         "{host} waits for {machine}, which serves its storage",
         "spot wakes {host} as soon as {machine} is ready",
@@ -85,11 +90,6 @@ pub const ROWS: &[Row] = &[
         "no_device_server/unknown",
         "the server of the cluster's QDevice may run on {host}",
         "if it runs elsewhere, write `quorum: { qnetd: outside }` in a policy",
-    ),
-    (
-        "storage_unused",
-        "{user} has storage {storage} of {host} mounted",
-        "restrict the storage to hosts that sleep too: `pvesm set {storage} --nodes HOST`",
     ),
     (
         "storage_unused/absent",

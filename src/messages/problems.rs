@@ -95,7 +95,7 @@ impl BlockCode {
             // Policies.
             PolicyRefused => warning(Policies, CONFIRMATION_DELAY).fault(Always).with(&[Local]),
             PolicyUnreached => warning(Policies, POLICY_UNREACHED_FOR).with(&[Local]),
-            StorageUndeclared => warning(Policies, TRANSIENT_FAULT_GRACE).until(HostSeen),
+            StorageLost => warning(Policies, TRANSIENT_FAULT_GRACE).until(HostSeen),
             NeedsMismatch => remark(Policies, TRANSIENT_FAULT_GRACE).until(HostSeen),
             NoBackupJob | TrafficUncounted => remark(Policies, TRANSIENT_FAULT_GRACE),
 
@@ -184,8 +184,9 @@ impl BlockCode {
             BackupFailed | BackupHeldOff | BackupLost | BackupMissed | BackupSoon
             | ChannelFailing | Door | DoorAddressTaken | DoorAddressWrong | DoorInVain
             | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown
-            | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
-            | UnknownHost => Subject::AnyName,
+            | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageLost | UnknownHost => {
+                Subject::AnyName
+            }
             BackupHibernated | BackupStopsGuest => Subject::AnyName,
             CephRecovery | CephTrouble | CephUnread => Subject::HostOrGuest,
             BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain | RebootLoop => {

@@ -56,16 +56,7 @@ pub const ROWS: &[Row] = &[
         "{user} needs its storage {storage}",
         "switch off the hosts that have this storage",
     ),
-    (
-        "storage/hooks",
-        "{user} needs its storage {storage}, which its `before_off` hooks left enabled",
-        "let a hook disable that storage; spot tries again after the next change of the policy",
-    ),
-    (
-        "storage/backup",
-        "{user} needs its storage {storage}, which backup job {job} may use",
-        "if that storage holds only backups, give it `busy_when: backups` and a policy with `for_backups`",
-    ),
+    ("storage/suspected", "storage {storage} failed when it went to sleep", ""),
     ("storage/maybe", "guest {guest} on {user} may need its storage {storage}", ""),
     ("storage/guest", "guest {guest} on {user} needs its storage {storage}", ""),
     (

@@ -25,6 +25,20 @@ pub struct Equipment {
     /// The IP addresses of its interfaces. The ledger keeps only those that serve a storage.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub addresses: BTreeSet<String>,
+    /// Its NFS and CIFS mounts. The ledger keeps only those that are no storage of PVE.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub mounts: BTreeSet<NetworkMount>,
+}
+
+/// A network file system that a host has mounted, or mounts when it boots.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct NetworkMount {
+    /// Its mount point.
+    pub path: String,
+    /// `nas:/tank/films` or `//nas/films`.
+    pub source: String,
+    /// The address or name of its server.
+    pub server: String,
 }
 
 impl Equipment {
@@ -43,6 +57,7 @@ impl Equipment {
             bridges: network.bridges.clone(),
             bridges_without_vlans: network.bridges_without_vlans.clone(),
             addresses: network.addresses.clone(),
+            mounts: network.mounts.clone(),
         }
     }
 }
@@ -67,6 +82,12 @@ mod tests {
             bridges: ["vmbr0".to_owned()].into(),
             bridges_without_vlans: ["vmbr0".to_owned()].into(),
             addresses: ["10.9.0.2".to_owned()].into(),
+            mounts: [NetworkMount {
+                path: "/mnt/films".into(),
+                source: "nas:/films".into(),
+                server: "nas".into(),
+            }]
+            .into(),
         };
         assert_eq!(known.updated_by(&Equipment::default()), known);
 

@@ -407,9 +407,13 @@ pub struct GuestFacts {
     pub needed_for_backup: BTreeSet<String>,
     /// The storages of its attached disks, without those of CD-ROM drives.
     pub disk_storages: BTreeSet<String>,
-    /// The storages that it cannot lose while it runs: those of its attached disks and mount points,
-    /// and those on which they are based.
+    /// The storages that it cannot lose while it runs: those of its attached disks, its mount
+    /// points and its hook script, and those on which they are based.
     pub attached: BTreeSet<String>,
+    /// The files and directories of its host that it has as disks or mount points.
+    pub host_paths: BTreeSet<String>,
+    /// It has a `virtiofs` directory, whose path its configuration does not show.
+    pub has_virtiofs: bool,
     /// Its option `vmstatestorage`.
     pub configured_state_storage: Option<String>,
     /// Whether it has snapshots.

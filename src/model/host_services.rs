@@ -165,6 +165,10 @@ impl HaStatus {
 pub struct StorageConfig {
     /// The address or name of its server, if it has one.
     pub server: Option<String>,
+    /// The further addresses that the storage of a plugin names.
+    pub other_servers: Vec<String>,
+    /// Its directory on the hosts, if it has one.
+    pub path: Option<String>,
     /// `nfs`, `cifs`, `dir`, …
     pub kind: String,
     pub disabled: bool,
@@ -181,10 +185,22 @@ impl StorageConfig {
         self.kind == "pbs"
     }
 
+    /// Whether it is a network file system, which PVE mounts on each host that has it.
+    pub fn is_mounted(&self) -> bool {
+        matches!(self.kind.as_str(), "nfs" | "cifs")
+    }
+
+    /// The addresses and names of its servers.
+    pub fn servers(&self) -> impl Iterator<Item = &String> {
+        self.server.iter().chain(&self.other_servers)
+    }
+
     /// An enabled storage of this `kind` that every host has, for any content.
     pub fn plain(kind: &str) -> StorageConfig {
         StorageConfig {
             server: None,
+            other_servers: Vec::new(),
+            path: None,
             kind: kind.to_owned(),
             disabled: false,
             hosts: None,

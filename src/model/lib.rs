@@ -49,7 +49,7 @@ pub use backup::{
 };
 pub use ceph::{CephLayout, CephPool, CephReading, CephStatus, ObservedCeph};
 pub use door::{Door, DoorTarget};
-pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
+pub use equipment::{Equipment, NetworkMount, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
     GuestFacts, GuestKind, HookScript, Interruption, LiveGuest, LocalVolume, MappingUse,
     ObservedGuest, PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
@@ -229,6 +229,10 @@ pub enum Question {
     Certificates(HostName),
     /// The configured storages.
     Storages,
+    /// The addresses that DNS has for the name of a storage's server.
+    Addresses(String),
+    /// Connects to the server of a storage, so that the neighbour table gets its MAC address.
+    Contact(std::net::SocketAddrV4),
     /// A check from `spot.yaml`: is this host in use?
     Check { host: HostName, check: String },
     /// The end of a hook whose start is in the journal. It runs once, when this is first asked; a
@@ -260,6 +264,8 @@ pub enum Answer {
     /// With the network cards of the same report.
     ReportedGuests(BTreeMap<Vmid, RunState>, Vec<WakeCard>),
     Up(bool),
+    Addresses(Vec<std::net::IpAddr>),
+    Contacted,
     Readiness(Readiness),
     Permissions(Permissions),
     ConfiguredVotes(ConfiguredVotes),
@@ -599,6 +605,18 @@ impl Observation {
         match self.last_answer(&Question::Storages)? {
             Answer::Storages(storages) => Some(storages),
             _ => None,
+        }
+    }
+
+    /// The address that `server` is, or those that DNS last had for that name. An IPv6 address may
+    /// stand in brackets.
+    pub fn addresses_of(&self, server: &str) -> Vec<std::net::IpAddr> {
+        if let Ok(address) = server.trim_matches(['[', ']']).parse() {
+            return vec![address];
+        }
+        match self.last_answer(&Question::Addresses(server.to_owned())) {
+            Some(Answer::Addresses(addresses)) => addresses.clone(),
+            _ => Vec::new(),
         }
     }
 

@@ -1,4 +1,4 @@
-//! What the content types of a storage say about the volumes of guests.
+//! What the content types of a storage say about the volumes and backups of guests.
 
 /// The content types for guests that every version of PVE knows.
 const CLASSIC_TYPES: [&str; 2] = ["images", "rootdir"];
@@ -9,6 +9,7 @@ const VOLUME_TYPES: [&str; 3] = ["vm-vol", "ct-vol", "vm-state"];
 pub struct StorageContent {
     /// Whether it can hold the volumes of guests, and not only backups, ISO images and the like.
     pub holds_disks: bool,
+    pub holds_backups: bool,
     /// It takes the disks of VMs, but not the memory of a hibernated one.
     pub refuses_vm_state: bool,
     /// It lists a content type of PVE 9.3.
@@ -17,8 +18,12 @@ pub struct StorageContent {
 
 impl StorageContent {
     /// A storage whose content is not listed may hold anything.
-    pub const ANY: StorageContent =
-        StorageContent { holds_disks: true, refuses_vm_state: false, has_volume_types: false };
+    pub const ANY: StorageContent = StorageContent {
+        holds_disks: true,
+        holds_backups: true,
+        refuses_vm_state: false,
+        has_volume_types: false,
+    };
 
     /// Reads PVE's list, such as `backup,ct-vol`.
     pub fn parse(list: Option<&str>) -> StorageContent {
@@ -28,6 +33,7 @@ impl StorageContent {
 
         StorageContent {
             holds_disks: has_volume_types || CLASSIC_TYPES.into_iter().any(has),
+            holds_backups: has("backup"),
             refuses_vm_state: has("vm-vol") && !has("vm-state") && !has("images"),
             has_volume_types,
         }

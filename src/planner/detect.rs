@@ -27,6 +27,7 @@ mod proofs;
 mod quorum_sources;
 pub(crate) mod reboots;
 mod standalone;
+mod storages;
 pub(crate) mod usual_hours;
 mod votes;
 mod watchdog;
@@ -125,6 +126,7 @@ pub fn changes(
         knock::learned(facts),
         pci_mappings::learned(facts),
         state_storage::learned(facts),
+        storages::learned(facts),
         ceph::changes(facts),
         idle,
         proofs::settings_changed(facts),

@@ -49,6 +49,7 @@ mod plugs;
 mod power_cuts;
 mod qdevice;
 mod sentences;
+mod storages;
 #[cfg(test)]
 mod tests;
 mod undo_log;
@@ -107,6 +108,7 @@ use spot_messages::{BlockCode, Text};
 use spot_model::operation::{InFlight, Operation, OperationId, RequestId};
 use spot_model::request::{Move, Request};
 use spot_model::{CowArc, HostName, Hours, Vmid};
+pub use storages::{Experience, Server, ServerRecord, ServerRecords, StartNeeds};
 pub use undo_log::{Replaced, UndoLog};
 pub use uses::{LastUse, Uses};
 pub use voters::Voters;
@@ -229,6 +231,11 @@ pub struct Ledger {
     #[serde(skip_serializing_if = "Voters::is_empty")]
     pub voters: Voters,
     pub backups: Backups,
+    /// Only of the guests that need anything.
+    #[serde(with = "pairs", skip_serializing_if = "BTreeMap::is_empty")]
+    pub start_needs: CowArc<BTreeMap<Vmid, StartNeeds>>,
+    #[serde(skip_serializing_if = "ServerRecords::is_empty")]
+    pub servers: ServerRecords,
     /// The guests and storages of a standalone host. No other host can list them while it is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inventory: Option<Inventory>,

@@ -14,7 +14,7 @@ use super::condition::CONDITION;
 use super::frame::ParseContext;
 use super::in_use::{IN_USE, InUse, UseSettings};
 use super::keys::{Notation, Section, section};
-use super::needs::{NEEDED_GUESTS, NeededGuest, SERVED_STORAGES};
+use super::needs::{NEEDED_GUESTS, NeededGuest, SERVED_STORAGES, Served};
 use super::notations::{FLAG, HOSTS, LENGTH, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
 use super::windows::WINDOWS;
@@ -63,10 +63,9 @@ section! {
         /// The guests that it needs, by name or VMID. They are started before it, and are not
         /// stopped while it runs.
         "needs" needs: Vec<NeededGuest> = NEEDED_GUESTS, Vec::new();
-        /// The storages of PVE that this guest provides. spot starts this guest before any guest
-        /// with a disk on them. It also runs this guest while its host is on for a backup to one of
-        /// them.
-        "serves" serves: Vec<String> = SERVED_STORAGES, Vec::new();
+        /// The storages of PVE that this guest provides, if spot does not find that out itself.
+        /// `[]` says that it provides none.
+        "serves" serves: Served<String> = SERVED_STORAGES, Served::NOT_GIVEN;
         /// The guests that need this guest start only once this condition on a signal is true, such
         /// as `smb = open`.
         "ready_when" ready_when: Option<Condition> = CONDITION, None;

@@ -16,6 +16,7 @@ use spot_yaml::yaml::{Value, brief};
 use super::calendar::Window;
 use super::frame::ParseContext;
 use super::keys::{Notation, Section, nested, section, value};
+use super::needs::Served;
 use super::notations::{FLAG, LENGTH, SOME_LENGTH, STORAGE, word};
 use super::patterns::{
     ADDRESS, CREDENTIAL, SHARE, SIZE, SOME_SHARE, defined, one_or_more, text, with,
@@ -86,8 +87,9 @@ section! {
         /// Hooks of `spot.yaml` that run once the host has booted and is ready. They also run if a
         /// power-off is cancelled after the `before_off` hooks have run.
         "after_on" after_on: Vec<String> = HOOKS, Vec::new();
-        /// What it provides to others: a storage, or the QDevice's server.
-        "serves" serves: Vec<Serves> = SERVES, Vec::new();
+        /// What it provides to others: a storage, or the QDevice's server. Name a storage only if
+        /// spot does not find its server itself. `[]` says that it provides nothing.
+        "serves" serves: Served<Serves> = SERVES, Served::NOT_GIVEN;
         /// What it draws: one figure for when it is on, such as `45`, or the keys below.
         "watts" watts: PowerModel = WATTS, PowerModel::default();
     }
@@ -169,8 +171,8 @@ section! {
     struct WrittenServes {
         /// A storage that others use.
         "storage" storage: Option<String> = STORAGE, None;
-        /// What makes the storage needed: `guests` that use it, or `backups` to it. It is
-        /// required with `storage`.
+        /// What makes the storage needed: `guests` that use it, or `backups` to it. Without
+        /// this key, both do. The disk of a running guest always counts.
         "busy_when" busy_when: Option<BusyWhen> = word::<BusyWhen>(), None;
         /// The QDevice's server runs on this host.
         "qnetd" qnetd: Option<bool> = FLAG, None;
@@ -247,6 +249,12 @@ impl Describe for PowerModel {
 }
 
 impl Serves {
+    /// The entries of a storage without `busy_when`: one for each kind of use.
+    pub fn for_any_use(storage: &str) -> [Serves; 2] {
+        [BusyWhen::Guests, BusyWhen::Backups]
+            .map(|busy_when| Serves::Storage { name: storage.to_owned(), busy_when })
+    }
+
     /// The `serves` of a host with these `entries`, as a line to paste.
     pub fn line(entries: impl IntoIterator<Item = Serves>) -> String {
         format!("serves: {}", entries.into_iter().collect::<Vec<_>>().describe())
@@ -255,13 +263,18 @@ impl Serves {
 
 impl Describe for Vec<Serves> {
     fn describe(&self) -> String {
+        let has_any_use =
+            |name: &str| Serves::for_any_use(name).iter().all(|one| self.contains(one));
         let written = |served: &Serves| match served {
-            Serves::Storage { name, busy_when } => {
-                format!("{{ storage: {name}, busy_when: {} }}", busy_when.describe())
+            Serves::Storage { name, busy_when } if has_any_use(name) => {
+                (*busy_when == BusyWhen::Guests).then(|| format!("{{ storage: {name} }}"))
             }
-            Serves::Qnetd => "{ qnetd: true }".to_owned(),
+            Serves::Storage { name, busy_when } => {
+                Some(format!("{{ storage: {name}, busy_when: {} }}", busy_when.describe()))
+            }
+            Serves::Qnetd => Some("{ qnetd: true }".to_owned()),
         };
-        if self.is_empty() { Self::NONE.into() } else { bracketed(self.iter().map(written)) }
+        if self.is_empty() { Self::NONE.into() } else { bracketed(self.iter().filter_map(written)) }
     }
 }
 
@@ -644,34 +657,39 @@ const HOOKS: Notation<Vec<String>> = Notation {
 
 const SERVES: Notation<Vec<Serves>> = Notation {
     schema: || {
-        let either = json!([{"required": ["storage", "busy_when"]}, {"required": ["qnetd"]}]);
+        let either = json!([{"required": ["storage"]}, {"required": ["qnetd"]}]);
         json!({"type": "array", "items": with(WrittenServes::schema(), "oneOf", either)})
     },
     read: |reader, at, ctx| {
-        let help = "write a list such as `[{ storage: pbs, busy_when: backups }]`";
+        let help = "write a list such as `[{ storage: tank }]`";
         let items = reader.list(at, help)?;
-        Some(items.iter().filter_map(|item| serves(reader, item, ctx)).collect())
+        Some(items.iter().filter_map(|item| serves(reader, item, ctx)).flatten().collect())
     },
 };
 
-fn serves(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<Serves> {
-    const HELP: &str = "write `{ storage: NAME, busy_when: guests }`, or `{ qnetd: true }`";
+fn serves(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    ctx: &mut ParseContext,
+) -> Option<Vec<Serves>> {
+    const HELP: &str = "write `{ storage: NAME }`, or `{ qnetd: true }`";
     let fields = reader.fields(at, WrittenServes::KEYS)?;
     let served = WrittenServes::take(reader, &fields, ctx);
 
     match (fields.given("storage"), fields.given("qnetd")) {
         (Some(_), None) => {
-            if !fields.has_or_misspells("busy_when") {
-                reader.error(&fields.place(), "the key `busy_when` is missing", HELP);
-            }
-            Some(Serves::Storage { name: served.storage?, busy_when: served.busy_when? })
+            let name = served.storage?;
+            Some(match served.busy_when {
+                Some(busy_when) => vec![Serves::Storage { name, busy_when }],
+                None => Serves::for_any_use(&name).into(),
+            })
         }
         (None, Some(_)) => {
             if let Some(when) = fields.given("busy_when") {
                 let message = "a QDevice's server is needed at all times";
                 reader.error(&when.key_place(), message, "remove `busy_when` here");
             }
-            served.qnetd?.then_some(Serves::Qnetd)
+            served.qnetd?.then(|| vec![Serves::Qnetd])
         }
         (Some(_), Some(second)) => {
             reader.error(&second.key_place(), "one item serves one thing", HELP);

@@ -1,6 +1,7 @@
 //! The keys `needs` and `serves` of a guest's rule: what guests provide to each other.
 
 use std::fmt;
+use std::ops::Deref;
 
 use serde_json::json;
 use spot_model::Vmid;
@@ -54,10 +55,59 @@ pub(super) const NEEDED_GUESTS: Notation<Vec<NeededGuest>> = Notation {
     read: |reader, at, ctx| distinct_items(reader, at, ctx, NEEDS_HELP, needed_guest),
 };
 
-pub(super) const SERVED_STORAGES: Notation<Vec<String>> = Notation {
-    schema: || one_or_more((STORAGE.schema)()),
-    read: |reader, at, ctx| distinct_items(reader, at, ctx, SERVES_HELP, STORAGE.read),
+pub(super) const SERVED_STORAGES: Notation<Served<String>> = Notation {
+    schema: || json!({"anyOf": [one_or_more((STORAGE.schema)()), {"const": []}]}),
+    read: |reader, at, ctx| match &at.node.value {
+        Value::List(items) if items.is_empty() => Some(Vec::new().into()),
+        _ => distinct_items(reader, at, ctx, SERVES_HELP, STORAGE.read).map(Served::from),
+    },
 };
+
+/// The items of a `serves`. An empty list says more than a missing key: `spot` then does not take
+/// that host or guest for the server of any storage.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Served<T>(Option<Vec<T>>);
+
+impl<T> Served<T> {
+    pub const NOT_GIVEN: Served<T> = Served(None);
+
+    /// Whether the policy says `serves: []`.
+    pub fn is_nothing(&self) -> bool {
+        self.0.as_ref().is_some_and(Vec::is_empty)
+    }
+}
+
+impl<T> From<Vec<T>> for Served<T> {
+    fn from(items: Vec<T>) -> Served<T> {
+        Served(Some(items))
+    }
+}
+
+impl<T> Deref for Served<T> {
+    type Target = [T];
+
+    fn deref(&self) -> &[T] {
+        self.0.as_deref().unwrap_or_default()
+    }
+}
+
+impl<'a, T> IntoIterator for &'a Served<T> {
+    type Item = &'a T;
+    type IntoIter = std::slice::Iter<'a, T>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.iter()
+    }
+}
+
+impl<T> Describe for Served<T>
+where
+    Vec<T>: Describe,
+{
+    fn describe(&self) -> String {
+        if self.is_nothing() { "[]".to_owned() } else { self.0.describe() }
+    }
+}
 
 /// One value, or a list of values that is not empty.
 fn distinct_items<T: PartialEq + fmt::Display>(

@@ -1,4 +1,4 @@
-//! The version, the bridges and the addresses of a host, from its report.
+//! The version, the bridges, the addresses and the mounts of a host, from its report.
 //!
 //! `GET /nodes/{n}/network` would need a further privilege, silently leaves out what the token may
 //! not see, and lists bridges that are only configured. The report shows what the kernel has.
@@ -23,6 +23,7 @@ pub fn read(report: &str) -> Equipment {
         bridges_without_vlans: &bridges & &without_vlans(&addresses),
         bridges,
         addresses: interface_addresses(report).into_iter().collect(),
+        mounts: crate::mounts::read(report),
     }
 }
 

@@ -60,6 +60,8 @@ pub fn facts(
         needed_for_backup,
         disk_storages: disk_storages(config).map(str::to_owned).collect(),
         attached: attached_storages(config).map(str::to_owned).collect(),
+        host_paths: host_paths(config).map(str::to_owned).collect(),
+        has_virtiofs: config.keys().any(|key| is_numbered(key, "virtiofs")),
         configured_state_storage: config.get("vmstatestorage").cloned(),
         onboot: flag("onboot"),
         startup_order: startup_number("order"),
@@ -138,7 +140,7 @@ pub fn precondition_of(
     let mut found = Precondition::default();
     for (key, line) in config {
         let option = |name: &str| line.split(',').any(|part| part == name);
-        let volume = line.split(',').next().unwrap_or_default().trim_start_matches("file=");
+        let volume = volume_in(line);
         let is_shared = volume.split_once(':').is_some_and(|(name, _)| shared.contains(name));
 
         match key.trim_end_matches(|c: char| c.is_ascii_digit()) {
@@ -386,6 +388,14 @@ fn is_linked(volume: &str) -> bool {
     parts.any(|part| part.starts_with("base-") || part.starts_with("basevol-"))
 }
 
+/// The volume or path in the line of a disk or mount point, whose keys may stand in any order.
+fn volume_in(line: &str) -> &str {
+    let named = line
+        .split(',')
+        .find_map(|part| part.strip_prefix("volume=").or_else(|| part.strip_prefix("file=")));
+    named.or_else(|| line.split(',').find(|part| !part.contains('='))).unwrap_or_default()
+}
+
 /// Every volume in a configuration, as key and storage.
 fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
     const KEYS: [&str; 12] = [
@@ -399,10 +409,8 @@ fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &s
             return None;
         }
 
-        let volume = line.split(',').next().unwrap_or("");
-        let volume = volume.strip_prefix("file=").unwrap_or(volume);
-        let volume = volume.strip_prefix("volume=").unwrap_or(volume);
-        let (storage, _) = volume.split_once(':').filter(|(name, _)| !name.contains('/'))?;
+        let (storage, _) =
+            volume_in(line).split_once(':').filter(|(name, _)| !name.contains('/'))?;
         Some((key.as_str(), storage))
     })
 }
@@ -415,19 +423,27 @@ fn disk_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str
         .map(|(_, storage)| storage)
 }
 
-/// The storages of attached disks and of mount points, including those that are given by a path.
+/// The storages of attached disks, of mount points and of the hook script, which runs at a stop too.
 fn attached_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    let of_script = hook_volume(config).map(|(storage, _)| storage);
+    disk_storages(config).chain(host_paths(config).filter_map(storage_of)).chain(of_script)
+}
+
+/// The disks and mount points that are given by a path, without CD-ROM images.
+fn host_paths(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
     const KEYS: [&str; 5] = ["mp", "ide", "sata", "scsi", "virtio"];
 
-    let paths = config
+    let volumes = config
         .iter()
         .filter(|(key, _)| KEYS.iter().any(|prefix| is_numbered(key, prefix)))
         .filter(|(_, line)| !line.contains("media=cdrom"))
-        .filter_map(|(_, line)| line.split(',').next())
-        .map(|source| source.trim_start_matches("file=").trim_start_matches("volume="));
+        .map(|(_, line)| volume_in(line));
+    let in_args = qemu_args(config)
+        .split([',', ' ', '\'', '"'])
+        .map(|word| word.split_once('=').map_or(word, |(_, value)| value));
     let raw = raw_mounts(config).map(|mount| mount.source);
 
-    disk_storages(config).chain(paths.chain(raw).filter_map(storage_of))
+    volumes.chain(in_args).chain(raw).filter(|path| path.starts_with('/'))
 }
 
 /// The storages without which a guest does not start, or starts without its data: those of its
@@ -435,16 +451,10 @@ fn attached_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = 
 fn needed_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
     let of_volumes =
         storages(config).filter(|(key, _)| !key.starts_with("unused")).map(|(_, storage)| storage);
-    let paths = config
-        .iter()
-        .filter(|(key, _)| is_numbered(key, "mp") || *key == "args")
-        .flat_map(|(_, line)| line.split([',', ' ', '\'', '"']))
-        // `mp=` is the path inside the container.
-        .filter(|word| !word.starts_with("mp="))
-        .map(|word| word.split_once('=').map_or(word, |(_, value)| value));
-    let raw = raw_mounts(config).filter(|mount| !mount.optional).map(|mount| mount.source);
+    let paths =
+        host_paths(config).filter(|path| optional_mounts(config).all(|other| other != *path));
 
-    of_volumes.chain(paths.chain(raw).filter_map(storage_of))
+    of_volumes.chain(paths.filter_map(storage_of))
 }
 
 /// The storages that vzdump mounts for a container, which it does not start: those of its root disk
@@ -480,8 +490,7 @@ fn container_locals(
     for (key, line) in config {
         let unused = is_numbered(key, "unused");
         if key == "rootfs" || is_numbered(key, "mp") || unused {
-            let name = line.split(',').next().unwrap_or("");
-            let name = name.strip_prefix("volume=").unwrap_or(name);
+            let name = volume_in(line);
             let option = |option: &str| line.split(',').any(|part| part == option);
             let on_shared =
                 name.split_once(':').is_some_and(|(storage, _)| shared.contains(storage));

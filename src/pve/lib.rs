@@ -34,6 +34,7 @@ mod guest_config;
 mod history;
 mod interfaces;
 mod logins;
+mod mounts;
 mod network_layout;
 mod poll;
 mod probe;
@@ -53,7 +54,7 @@ mod zfs_scan;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -113,7 +114,6 @@ const MAX_GUEST_CONFIG_AGE: Duration = Duration::from_secs(24 * 3600);
 /// A real cluster, or any other server that speaks PVE's API.
 pub struct PveBackend {
     context: Rc<JobContext>,
-    waker: AnyWaker,
     clock: AnyClock,
     /// The guard of the code that uses this backend; `None` only while that code is in a [`Wait`].
     caller_guard: RefCell<Option<WorkGuard>>,
@@ -124,6 +124,7 @@ pub struct PveBackend {
 /// State shared by the jobs.
 struct JobContext {
     client: Client,
+    waker: AnyWaker,
     dates: HostClocks,
     clock: AnyClock,
     endpoints: RefCell<Rc<Endpoints>>,
@@ -255,6 +256,8 @@ impl ResultCache {
                     | Question::BackupJobs
                     | Question::BackupDefaults(_)
                     | Question::Storages
+                    | Question::Addresses(_)
+                    | Question::Contact(_)
                     | Question::HaStatus
                     | Question::CephLayout
                     | Question::QemuMachines(_)
@@ -330,6 +333,7 @@ impl PveBackend {
         let clock = AnyClock::new(clock);
         let transport = DateRecorder::new(transport, clock.clone());
         let context = JobContext {
+            waker,
             dates: transport.dates(),
             client: Client::new(transport, endpoints.token.clone()),
             clock: clock.clone(),
@@ -339,13 +343,7 @@ impl PveBackend {
         };
 
         let caller_guard = RefCell::new(Some(clock.working()));
-        PveBackend {
-            context: Rc::new(context),
-            waker,
-            clock,
-            caller_guard,
-            jobs: RefCell::default(),
-        }
+        PveBackend { context: Rc::new(context), clock, caller_guard, jobs: RefCell::default() }
     }
 
     /// With `standalone`, the one host with an address is in no cluster.
@@ -620,17 +618,21 @@ impl PveBackend {
         seen
     }
 
-    /// The entries of the neighbour table for the servers of storages.
+    /// The entries of the neighbour table for the servers of storages and mounts.
     fn neighbours_with_storages(&self, seen: &Observation) -> Neighbours {
         let configs = seen.storage_configs().into_iter().flat_map(BTreeMap::values);
-        let servers: BTreeSet<Ipv4Addr> =
-            configs.filter_map(|config| config.server.as_ref()?.parse().ok()).collect();
+        let mounts = seen.equipment.values().flat_map(|host| &host.equipment.mounts);
+        let servers: BTreeSet<IpAddr> = configs
+            .flat_map(|config| config.servers())
+            .chain(mounts.map(|mount| &mount.server))
+            .flat_map(|server| seen.addresses_of(server))
+            .collect();
         if servers.is_empty() {
             return Neighbours::new();
         }
 
-        let mut neighbours = self.waker.neighbours();
-        neighbours.retain(|address, _| servers.contains(address));
+        let mut neighbours = self.context.waker.neighbours();
+        neighbours.retain(|address, _| servers.contains(&IpAddr::V4(*address)));
         neighbours
     }
 
@@ -705,7 +707,7 @@ impl Backend for PveBackend {
     }
 
     fn check_senders(&self, targets: &WolTargets) -> SendErrors {
-        self.waker.check_senders(targets)
+        self.context.waker.check_senders(targets)
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {

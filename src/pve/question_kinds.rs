@@ -19,6 +19,8 @@ pub fn is_quick(question: &Question) -> bool {
         Question::Ceph(_) | Question::CephLayout | Question::CephStatus => false,
         // A host that is off answers only by a timeout of several seconds.
         Question::Up(_) => false,
+        // So does a server of DNS or of a storage.
+        Question::Addresses(_) | Question::Contact(_) => false,
         // Only displayed: no turn waits for it, and a missing value is no gap.
         Question::TaskProgress(_) => false,
         Question::LiveGuests(_)
@@ -71,6 +73,8 @@ pub fn needs_cluster_poll(question: &Question, is_cluster_known: bool) -> bool {
 pub fn is_retried(question: &Question) -> bool {
     match question {
         Question::Up(_)
+        | Question::Addresses(_)
+        | Question::Contact(_)
         | Question::LiveQuorum
         | Question::CephStatus
         | Question::Readiness(_)
@@ -132,6 +136,8 @@ pub fn name(question: &Question) -> String {
         Question::Certificates(host) => format!("certificates of {host}"),
         Question::QemuMachines(host) => format!("machine versions of {host}"),
         Question::Storages => "storages as configured".into(),
+        Question::Addresses(name) => format!("the address of {name}"),
+        Question::Contact(server) => format!("the storage server at {server}"),
         Question::Check { host, check } => format!("check {check} of {host}"),
         Question::Hook(run) => format!("hook {} of {}", run.hook, run.host),
         Question::MachineTasks(host) => format!("tasks of {host}"),

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::time::Duration;
 
-use spot_backend::{Clock, WorkGuard};
+use spot_backend::{Clock, Waker, WorkGuard};
 use spot_model::{
     Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HostName, LiveGuest, Membership, Moment,
     ObservedEquipment, ObservedTask, Permissions, Question, Readiness, RunState, StampedAnswer,
@@ -27,6 +27,8 @@ use super::question_kinds::{is_retried, name};
 use super::{JobContext, TASK_POLL_INTERVAL, api_name, equipment, evidence, tasks, wire};
 use crate::read_limiter;
 
+/// PVE gives up on a system report after this time.
+const REPORT_GIVEN_UP_AFTER: Duration = Duration::from_secs(30);
 /// PVE may delay its own start of guests by up to 300 s after the boot. If no such task is listed
 /// long after that, it has been rotated out of the task list.
 const STARTALL_LISTED_FOR: Duration = Duration::from_secs(1800);
@@ -181,6 +183,13 @@ impl<'a> ApiJob<'a> {
             | Question::BackupJobs
             | Question::HaStatus
             | Question::Storages => self.ask_any_host(question).await,
+            Question::Addresses(name) => {
+                Ok(Answer::Addresses(self.context.waker.resolve(name).await))
+            }
+            Question::Contact(server) => {
+                self.context.waker.contact(*server).await;
+                Ok(Answer::Contacted)
+            }
             Question::BackupDefaults(host) => self.backup_defaults(host).await,
             Question::WakeAddress(host) => self.wake_address(host).await,
             Question::Guest(guest) => self.guest(*guest).await,
@@ -227,28 +236,56 @@ impl<'a> ApiJob<'a> {
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
 
-        let reported = Some(self.now());
+        let asked = self.now();
         let report = self.report(host).await?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node));
         self.got_inconsistent_report = matches!(evidence, Err(ReportError::Inconsistent(_)));
         let evidence = evidence.map_err(|why| format!("the report of {host}: {why}"))?;
 
-        let observed = ObservedEquipment { equipment: equipment::read(&report), reported };
-        self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
+        self.keep_equipment(host, &report, asked);
         Ok(Answer::Evidence(evidence.into()))
     }
 
     /// Reads the report of `host`, and notes whether anybody is logged in there. If that cannot be
-    /// read, nobody is.
+    /// read, nobody is. If it times out, the error names the likely cause.
     async fn report(&mut self, host: &HostName) -> Result<String, String> {
         let endpoints = self.context.endpoints();
+        let asked = self.now();
         let report = self.at(host, self.context.client.report(host, endpoints.node(host))).await;
 
         let users = report.as_ref().ok().and_then(|report| crate::logins::count(report));
         let logins =
             spot_model::ObservedLogins { is_anybody_in: users > Some(0), at: self.now().civil };
         self.context.cache.borrow_mut().logins.insert(host.clone(), logins);
-        Ok(report?)
+
+        report.map_err(String::from).map_err(|why| {
+            let is_timeout = self.now().since(asked) >= REPORT_GIVEN_UP_AFTER;
+            match self.offline_mount(host).filter(|_| is_timeout) {
+                Some(storage) => format!(
+                    "{why}; that report takes 20 s longer while storage {storage} is offline (see \
+                     \"A NAS that sleeps\" in docs/machines.md)"
+                ),
+                None => why,
+            }
+        })
+    }
+
+    /// An NFS or CIFS storage that is inactive on `host`.
+    fn offline_mount(&self, host: &HostName) -> Option<String> {
+        let cache = self.context.cache.borrow();
+        let seen = cache.poll.as_ref()?.observation(&self.context.endpoints(), &cache);
+        let inactive =
+            seen.storages.iter().filter(|listed| listed.host == *host && !listed.available);
+        inactive
+            .filter(|listed| matches!(listed.kind.as_deref(), Some("nfs" | "cifs")))
+            .map(|listed| listed.name.clone())
+            .min()
+    }
+
+    fn keep_equipment(&self, host: &HostName, report: &str, asked: Moment) {
+        let observed =
+            ObservedEquipment { equipment: equipment::read(report), reported: Some(asked) };
+        self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
     }
 
     async fn other_nodes(&mut self, host: &HostName) -> Result<Answer, String> {
@@ -260,7 +297,10 @@ impl<'a> ApiJob<'a> {
 
     async fn reported_guests(&mut self, host: &HostName) -> Result<Answer, String> {
         self.require_address(host)?;
+        let asked = self.now();
         let report = self.report(host).await?;
+
+        self.keep_equipment(host, &report, asked);
         Ok(Answer::ReportedGuests(evidence::guests(&report)?, crate::wake_cards::read(&report)))
     }
 
@@ -561,6 +601,8 @@ impl<'a> ApiJob<'a> {
                 entry.name,
                 StorageConfig {
                     server: entry.server,
+                    other_servers: entry.other_servers,
+                    path: entry.path,
                     kind: entry.kind,
                     disabled: entry.disabled,
                     hosts,

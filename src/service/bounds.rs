@@ -287,7 +287,7 @@ pub fn bounds(
         machines: seen
             .machines
             .keys()
-            .filter_map(|name| Some((name.clone(), services::uses(policy, name)?)))
+            .filter_map(|name| Some((name.clone(), services::uses(policy, seen, ledger, name)?)))
             .collect(),
     }
 }

@@ -8,7 +8,6 @@ use jiff::Timestamp;
 use spot_gate::Ruling;
 use spot_model::{HookPoint, HostName, Mode, Observation, Question};
 use spot_planner::facts::blocked;
-use spot_planner::facts::storages::served::are_mounts_disabled;
 use spot_planner::ledger::{DeclinedPowerOff, Entry, Ledger};
 use spot_planner::plan::Plan;
 use spot_policy::Policy;
@@ -18,7 +17,6 @@ use spot_policy::Policy;
 pub(super) fn due_after_boot(
     policy: &Policy,
     ledger: &Ledger,
-    seen: &Observation,
     news: &[Entry],
     mode: Mode,
 ) -> Vec<Entry> {
@@ -30,7 +28,7 @@ pub(super) fn due_after_boot(
         let hooks = &ledger.host(host).hooks;
         let is_owed = hooks.prepared.is_some() || !hooks.owed.is_empty();
         if is_wanted || is_owed {
-            entries.push(after_on_due(policy, ledger, seen, host, DueAfter::Boot));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::Boot));
         }
     }
     entries
@@ -68,7 +66,7 @@ pub(super) fn ended(
                 ..DeclinedPowerOff::after(record.declined.as_ref(), now)
             };
             entries.push(Entry::PowerOffDeclined { host: host.clone(), declined });
-            entries.push(after_on_due(policy, ledger, seen, host, DueAfter::AbandonedSleep));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::AbandonedSleep));
         }
     }
     entries
@@ -107,7 +105,7 @@ pub(super) fn follow_power_offs(
     for (host, record) in &ledger.hosts {
         let sleeps = plan.transitions.sleeping.contains(host) || ledger.is_powering_off(host);
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
-            entries.push(after_on_due(policy, ledger, seen, host, DueAfter::AbandonedSleep));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::AbandonedSleep));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {
             let Some(settings) = policy.host(host) else { continue };
             if let Some(hook) = record.hooks.next_before_off(&settings.before_off) {
@@ -135,13 +133,7 @@ enum DueAfter {
     AbandonedSleep,
 }
 
-fn after_on_due(
-    policy: &Policy,
-    ledger: &Ledger,
-    seen: &Observation,
-    host: &HostName,
-    cause: DueAfter,
-) -> Entry {
+fn after_on_due(policy: &Policy, ledger: &Ledger, host: &HostName, cause: DueAfter) -> Entry {
     let settings = policy.host(host);
     let after_on = settings.map_or(&[][..], |settings| &settings.after_on);
     let record = &ledger.host(host).hooks;
@@ -150,8 +142,5 @@ fn after_on_due(
         host: host.clone(),
         hooks: record.owed_and(after_on),
         given_up: cause == DueAfter::AbandonedSleep,
-        mounts_disabled: record.left_mounted
-            && record.prepared.is_some()
-            && settings.is_some_and(|settings| are_mounts_disabled(seen, settings)),
     }
 }

@@ -6,7 +6,7 @@
 //! the refusal, starts the next attempt sooner. A refusal that needed no reports is simply checked
 //! again in the next turn. If guests were stopped in vain, the next attempt is hours away.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -59,16 +59,10 @@ impl PowerOffWatch {
         let awaits_answers =
             |host: &HostName| !seen.is_complete() || plan.awaits(&Move::PowerOff(host.clone()));
         self.waits.retain(|host, _| waiting.contains_key(host) || awaits_answers(host));
-        let mut left_mounted = BTreeSet::new();
         for (host, block) in waiting {
             let since = *self.waits.entry(host.clone()).or_insert(now);
             if now < since + POWER_OFF_WAITS_AT_MOST {
                 continue;
-            }
-            let is_seen_mounted = block.code == BlockCode::StorageMounted
-                && block.part.as_deref() != Some(Blocked::UNREAD);
-            if is_seen_mounted && ledger.host(&host).prepares_sleep() {
-                left_mounted.insert(host.clone());
             }
             if waiting_costs_the_owner(ledger, &host) {
                 let in_vain = blocked!("rest_in_vain", host, why = block.sentence);
@@ -82,10 +76,7 @@ impl PowerOffWatch {
         for (host, block) in abandoned {
             self.waits.remove(&host);
             plan.transitions.sleeping.remove(&host);
-            let declined = DeclinedPowerOff {
-                left_mounted: left_mounted.contains(&host),
-                ..declined_power_off(&host, block, seen, ledger, now)
-            };
+            let declined = declined_power_off(&host, block, seen, ledger, now);
             entries.push(Entry::PowerOffDeclined { host, declined });
         }
         entries

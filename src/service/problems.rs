@@ -337,8 +337,7 @@ impl ProblemList {
 
             // A fault lasts while its host is woken or powered off again. Otherwise a monitor would
             // report a recovery at every new attempt.
-            let is_retried =
-                host_of(problem, status).is_some_and(|host| host.state.is_in_transition());
+            let is_retried = host_of(problem, status).is_some_and(|host| host.is_in_transition());
             problem.fault =
                 if *is_found { is_fault(problem, status) } else { problem.fault && is_retried };
 
@@ -670,11 +669,14 @@ impl<S: Backend> Service<S> {
             findings.extend(outcomes.symptoms(counts, sleeps));
         }
 
+        let mut undone_sleeps = Vec::new();
         if let Some(policy) = policy {
             let storages = &mut self.problems.counts.inactive_storages;
             // These have had their delay already, and a guest may be without its disk.
             let confirmed = storages.follow(policy, seen, ledger, status.at);
-            let alerts = confirmed.iter().filter_map(|block| alerts::finding_alert(block, status));
+            undone_sleeps = confirmed.entries;
+            let alerts =
+                confirmed.findings.iter().filter_map(|block| alerts::finding_alert(block, status));
             findings.extend(alerts.map(|alert| Alert { after: AT_ONCE, ..alert }));
         }
 
@@ -705,6 +707,10 @@ impl<S: Backend> Service<S> {
         }
         self.problems.counts.power_cut.write_into(status);
 
+        if !undone_sleeps.is_empty() {
+            // The store reports a failure itself, and the next turn makes these entries again.
+            let _ = self.store.record(self.backend.now(), &undone_sleeps);
+        }
         self.problems.record_raised(&raised_before, &mut self.store, self.backend.now());
         self.problems.save_if_changed(&mut self.store);
     }

@@ -222,7 +222,7 @@ impl<S: Backend> Service<S> {
         // In the same write as the news, so that no crash comes between a boot and its hooks.
         if let Some(policy) = policy {
             let ledger = self.store.ledger();
-            news.extend(hooks::due_after_boot(policy, ledger, seen, &news, self.settings.mode));
+            news.extend(hooks::due_after_boot(policy, ledger, &news, self.settings.mode));
         }
 
         self.store.record(seen.at, &news)?;

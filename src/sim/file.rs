@@ -129,6 +129,9 @@ pub struct HostFile {
     pub shutdown_seconds: u32,
     #[serde(default = "default_report")]
     pub report_seconds: u32,
+    /// The shares that it mounts by fstab.
+    #[serde(default)]
+    pub mounts: Vec<MountFile>,
     /// SecureOn: packets without these six bytes at their end are ignored.
     #[serde(default)]
     pub wol_password: Option<String>,
@@ -260,7 +263,6 @@ pub struct MachineFile {
 pub enum MachineKind {
     /// A NAS or a PC: it answers at a URL, and another one shuts it down.
     #[default]
-    #[serde(alias = "nas", alias = "pc")]
     Plain,
     /// A machine that answers like a Proxmox Backup Server.
     Pbs,
@@ -328,6 +330,18 @@ pub enum Power {
     Off,
 }
 
+/// An NFS mount that is no storage of PVE.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MountFile {
+    pub path: String,
+    /// The host or machine that serves it.
+    #[serde(default)]
+    pub served_by: Option<HostName>,
+    #[serde(default)]
+    pub served_by_guest: Option<Vmid>,
+}
+
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StorageFile {
@@ -354,10 +368,20 @@ pub struct StorageFile {
     /// has such an address on a further interface.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
-    /// The machine of `spot` does not talk to the guest that serves it, and so has no entry for it
-    /// in its neighbour table.
+    /// DNS resolves that name to the usual address of its server.
+    #[serde(default)]
+    pub in_dns: bool,
+    /// The guest that serves it is in another network than `spot`'s machine, and so never in its
+    /// neighbour table.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub mac_unseen: bool,
+    /// `spot`'s machine does not use it, so that guest is in its neighbour table only after `spot`
+    /// has connected to it.
+    #[serde(default)]
+    pub mac_on_contact: bool,
+    /// Its directory, if that is not PVE's default.
+    #[serde(default)]
+    pub path: Option<String>,
     /// It lies on this storage, as LVM does on a LUN, and is active only while that one is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<String>,

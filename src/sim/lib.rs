@@ -106,6 +106,7 @@ mod load_changes;
 mod machines;
 mod members;
 pub mod memory;
+mod mounts;
 mod needs;
 mod notations;
 mod pci;

@@ -243,6 +243,15 @@ impl Waker for MemoryWaker {
         self.world.lock().expect("no code panics while it holds the world").neighbours()
     }
 
+    async fn resolve(&self, name: &str) -> Vec<std::net::IpAddr> {
+        let world = self.world.lock().expect("no code panics while it holds the world");
+        world.resolve(name).map(Into::into).into_iter().collect()
+    }
+
+    async fn contact(&self, server: std::net::SocketAddrV4) {
+        self.world.lock().expect("no code panics while it holds the world").contact(*server.ip());
+    }
+
     fn check_senders(&self, targets: &WolTargets) -> SendErrors {
         targets
             .iter()

@@ -34,28 +34,51 @@ impl World {
 
     /// The address of the host, machine or guest that serves a storage.
     pub(crate) fn server_address(&self, storage: &StorageFile) -> Option<String> {
-        if storage.server.is_some() {
-            return storage.server.clone();
+        let usual = || self.usual_address(storage.served_by_guest, storage.served_by.as_ref());
+        storage.server.clone().or_else(usual)
+    }
+
+    /// What DNS has for a `name`.
+    pub(crate) fn resolve(&self, name: &str) -> Option<Ipv4Addr> {
+        let mut files = self.storages.values().map(|storage| &storage.file);
+        let file = files.find(|file| file.in_dns && file.server.as_deref() == Some(name))?;
+        self.usual_address(file.served_by_guest, file.served_by.as_ref())?.parse().ok()
+    }
+
+    /// `spot`'s machine connects to `address`, and so learns its MAC address.
+    pub(crate) fn contact(&mut self, address: Ipv4Addr) {
+        let storages = self.storages.values().map(|storage| &storage.file);
+        let reached: Vec<String> = storages
+            .filter(|file| self.server_ip(file) == Some(address))
+            .map(|file| file.name.clone())
+            .collect();
+        for name in reached {
+            self.storages.get_mut(&name).expect("it was just listed").file.mac_on_contact = false;
         }
-        match (storage.served_by_guest, &storage.served_by) {
-            (Some(Vmid(number)), _) => {
-                Some(format!("10.1.{}.{}", number / 100 % 256, number % 100 + 1))
-            }
-            (None, Some(host)) => Some(self.address(host).to_owned()),
-            (None, None) => None,
-        }
+    }
+
+    fn server_ip(&self, storage: &StorageFile) -> Option<Ipv4Addr> {
+        let server = self.server_address(storage)?;
+        server.parse().ok().or_else(|| self.resolve(&server))
     }
 
     /// The neighbour table of `spot`'s machine: the guests that serve a storage right now.
     pub(crate) fn neighbours(&self) -> Neighbours {
-        let entry = |storage: &StorageFile| {
-            let guest = storage.served_by_guest.filter(|guest| self.is_serving(*guest))?;
-            Some((self.server_address(storage)?.parse().ok()?, self.mac_of(guest)?))
-        };
-        self.storages
+        let of_storages = self
+            .storages
             .values()
-            .filter(|storage| !storage.file.mac_unseen)
-            .filter_map(|storage| entry(&storage.file))
+            .map(|storage| &storage.file)
+            .filter(|file| !file.mac_unseen && !file.mac_on_contact)
+            .filter_map(|file| Some((self.server_ip(file)?, file.served_by_guest?)));
+        let of_mounts = self.hosts.values().flat_map(|host| &host.mounts).filter_map(|mount| {
+            let guest = mount.served_by_guest?;
+            Some((self.usual_address(Some(guest), None)?.parse().ok()?, guest))
+        });
+
+        of_storages
+            .chain(of_mounts)
+            .filter(|(_, guest)| self.is_serving(*guest))
+            .filter_map(|(address, guest)| Some((address, self.mac_of(guest)?)))
             .collect()
     }
 
@@ -133,7 +156,7 @@ impl World {
             storage.served_by_guest.and_then(|vmid| self.guests.get(&vmid)).is_some_and(|guest| {
                 guest.config.values().any(|value| value.contains(&format!("ip={address}/")))
             });
-        let is_name = storage.server.is_some() && address.parse::<Ipv4Addr>().is_err();
+        let is_name = storage.server.is_some() && self.server_ip(storage).is_none();
         is_name || (storage.mac_unseen && !has_fixed_address)
     }
 

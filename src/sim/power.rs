@@ -140,6 +140,7 @@ pub struct Host {
     pub(crate) startall_after: Duration,
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
+    pub(crate) mounts: Vec<crate::file::MountFile>,
     /// The SecureOn password that a wake-up packet must end with.
     pub(crate) password: Option<[u8; 6]>,
     pub(crate) wol: CardSetting,
@@ -253,6 +254,7 @@ impl Host {
             startall_after: seconds(file.startall_seconds),
             shutdown_takes: seconds(file.shutdown_seconds),
             report_takes: seconds(file.report_seconds),
+            mounts: file.mounts.clone(),
             password: password.map(|mac| mac.0),
             wol: file.wol,
             wol_after_boot: file.wol,

@@ -494,7 +494,7 @@ tokens:";
 
     let steps = advice["next_steps"].to_string();
     let grant = "cp /usr/share/doc/spot/examples/raw-frames.conf";
-    for command in ["pvesm set tank --nodes host2", "qm set 110 --startup order=1", grant] {
+    for command in ["qm set 110 --startup order=1", grant] {
         assert!(steps.contains(command), "{command}: {steps}");
     }
 
@@ -509,7 +509,7 @@ tokens:";
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
-fn a_share_is_not_taken_from_a_host_whose_guest_has_a_disk_there() {
+fn a_nas_is_not_promised_to_sleep_under_the_disk_of_an_always_on_guest() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }
   - { vmid: 111, kind: vm, name: photos, host: host1, onboot: true, disks: [{ storage: tank }] }
@@ -522,8 +522,7 @@ tokens:";
 
     let advice = advise(&home, &["--yes", "--choose", "truenas=shutdown"]).to_string();
 
-    assert!(!advice.contains("pvesm set"), "{advice}");
-    assert!(advice.contains("Guest 111 needs tank on host1"), "{advice}");
+    assert!(advice.contains("on which guest 111 has a disk"), "{advice}");
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("wake_proven", "warning", "has not passed a test wake", "enable Wake-on-LAN for its NIC"),
         ("busy_while", "fault", "`sessions` gives no clear response, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
-        ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
+        ("serves", "good", "host2 serves storage nas: it has the address", ""),
     ] {
         let found = checks
             .iter()
@@ -498,10 +498,10 @@ tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', 
     let port = listener.local_addr().expect("its address").port();
     let filer = format!("filer: {{ tcp: 'localhost:{port}', off: {{ run: [/bin/true] }} }}");
 
-    for (keys, is_reported) in [
-        ("tier: medium", true),
-        ("tier: medium, serves: [{ storage: tank, busy_when: guests }]", false),
-        ("tier: low", false),
+    for (keys, expected) in [
+        ("tier: medium", "filer serves storage tank: it has the address localhost"),
+        ("tier: medium, serves: [{ storage: tank }]", "filer serves storage tank: its policy says"),
+        ("tier: medium, serves: []", "no host, machine or guest was found to serve storage tank"),
     ] {
         let policy = format!(
             "hosts:\n  host1: {{ tier: low }}\n  host2: {{ tier: low }}\n  \
@@ -511,8 +511,7 @@ tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', 
         home.configure(|config| config.replace("machines:\n", &format!("machines:\n  {filer}\n")));
 
         let (_, out, _) = home.spot(&["doctor", "-v"]);
-        assert_eq!(out.contains("filer serves storage tank, but"), is_reported, "{keys}\n{out}");
-        assert_eq!(out.contains("every storage on a host or"), !is_reported, "{keys}\n{out}");
+        assert!(out.contains(expected), "{keys}\n{out}");
     }
 }
 
@@ -533,10 +532,8 @@ backups:",
 
     let (_, out, _) = home.spot(&["doctor"]);
     let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(!out.contains("pvesm set nas --nodes"), "the router runs from it on host1\n{out}");
     for expected in [
         "qm set 140 --onboot 1 --startup order=1,up=60",
-        "guest 100 needs nas on host1",
         "serves storage tnak by its rule",
         "guest 141 needs guest databse, which spot does not know",
     ] {
@@ -621,38 +618,6 @@ policies:
 }
 
 #[test]
-fn doctor_advises_backups_only_for_a_share_that_no_guest_uses() {
-    let world = "
-hosts:
-  - { name: host1, votes: 3, always_on: true }
-  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
-storages:
-  - { name: archive, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
-  - { name: mixed, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
-guests: [{ vmid: 100, kind: vm, host: host1, disks: [{ storage: mixed }] }]
-backups:
-  - { id: daily, schedule: '02:00', storage: archive, vmid: '100' }
-  - { id: weekly, schedule: 'sun 04:00', storage: mixed, vmid: '100' }
-tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
-";
-    let policy = "
-timezone: UTC
-hosts:
-  host1: { tier: low }
-  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
-";
-
-    let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
-    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
-    for expected in [
-        "`serves: [{ storage: archive, busy_when: backups }, { storage: mixed, busy_when: guests }]`",
-        "hosts: [host2], for_backups: { storage: archive } }`. A mounted share also needs hooks",
-    ] {
-        assert!(out.contains(expected), "{expected}\n{out}");
-    }
-}
-
-#[test]
 fn doctor_and_check_name_the_quiet_hours_that_cost_a_backup() {
     let world = "
 hosts:
@@ -722,7 +687,7 @@ hosts:
 }
 
 #[test]
-fn doctor_and_check_find_a_nas_in_a_guest_and_do_not_offer_it_as_a_machine() {
+fn doctor_finds_a_nas_in_a_guest_and_does_not_offer_it_as_a_machine() {
     let world = "
 hosts:
   - { name: host1, votes: 3, always_on: true }
@@ -749,55 +714,17 @@ hosts:
 guests: [{ match: { any: true }, otherwise: shutdown, in_use: { cpu: 5% } }]
 ";
 
-    let home = Home::at_speed(world, policy, 1);
-    for command in [&["doctor", "-v"][..], &["check", "--live"]] {
-        let (_, out, err) = home.spot(command);
-        let said = format!("{out} {err}").split_whitespace().collect::<Vec<_>>().join(" ");
-        for expected in [
-            "guest 210 serves storage tank, but",
-            "run `pvesm set tank --nodes host2`, and `umount /mnt/pve/tank` on host1",
-            "`- { match: { vmid: [210] }, otherwise: shutdown, in_use: { cpu: 5% }, serves: [tank] }`",
-            "host2 probably serves storage films",
-            "if it does, add `serves: [{ storage: films, busy_when: guests }]` to host2",
-        ] {
-            assert!(said.contains(expected), "{command:?}: {expected}\n{said}");
-        }
-
-        let offered = ["tank", "films", "attic"]
-            .map(|storage| said.contains(&format!("serves {storage}, and could be off")));
-        assert_eq!(offered, [false, false, command[0] == "doctor"], "{command:?}\n{said}");
+    let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor", "-v"]);
+    let said = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    for expected in [
+        "guest 210 serves storage tank: it has the address 198.51.100.3",
+        "host2 serves storage films: it is named like the server host2.home.arpa",
+        "was found to serve storage attic",
+    ] {
+        assert!(said.contains(expected), "{expected}\n{said}");
     }
-}
 
-#[test]
-fn doctor_says_what_a_mount_for_backups_does_to_the_sleep_of_its_server() {
-    let world = "
-hosts:
-  - { name: host1, votes: 3, always_on: true }
-  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
-storages:
-  - { name: local-lvm, kind: lvmthin }
-  - { name: own, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
-  - { name: all, kind: nfs, content: 'images,backup', shared: true, served_by: host2 }
-guests:
-  - { vmid: 100, kind: vm, host: host1, disks: [{ storage: local-lvm }] }
-  - { vmid: 200, kind: vm, host: host2, disks: [{ storage: own }, { storage: all }] }
-backups:
-  - { id: daily, schedule: '02:00', storage: own, vmid: '200' }
-  - { id: weekly, schedule: 'sun 04:00', storage: all, all: 1 }
-tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
-";
-    let policy = "
-timezone: UTC
-hosts:
-  host1: { tier: low }
-  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
-guests: [{ match: { any: true }, otherwise: shutdown }]
-";
-
-    let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
-    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(out.contains("run `pvesm set own --nodes host2`"), "{out}");
-    assert!(!out.contains("pvesm set all --nodes"), "{out}");
-    assert!(out.contains("stays on all the time: host1 backs up to all"), "{out}");
+    let offered = ["tank", "films", "attic"]
+        .map(|storage| said.contains(&format!("serves {storage}, and could be off")));
+    assert_eq!(offered, [false, false, true], "{said}");
 }

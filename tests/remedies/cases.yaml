@@ -384,7 +384,7 @@ cases:
     at: Mon 08:05
     then: { off: [studio] }
     story:
-      machines: [{ name: studio, kind: pc, mac: "a8:a1:59:00:00:09" }]
+      machines: [{ name: studio, mac: "a8:a1:59:00:00:09" }]
       policy:
         hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09", enforce: true } }
         policies: [{ name: night, hosts: [host2, studio], run: [{ from: "0 4 * * *", for: 4h }] }]
@@ -450,7 +450,7 @@ cases:
     then: { off: [studio] }
     story:
       home: pair
-      machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:09" }]
+      machines: [{ name: studio, state: off, mac: "a8:a1:59:00:00:09" }]
       policy: { hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09", min_on: 1m } } }
       events: [{ at: Mon 07:58, up: studio, for: 10m }]
       ends: Mon 08:20
@@ -470,7 +470,7 @@ cases:
     at: Mon 08:03
     then: { off: [studio] }
     story:
-      machines: [{ name: studio, kind: pc, mac: "a8:a1:59:00:00:09", refuses_shutdown: true }]
+      machines: [{ name: studio, mac: "a8:a1:59:00:00:09", refuses_shutdown: true }]
       policy: { hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09" } } }
       events: [{ at: Mon 08:00, down: studio }, { at: Mon 08:02, allow_shutdown: studio }]
       ends: Mon 08:08
@@ -768,8 +768,7 @@ not_played:
   blocked reboot_stuck: no story can run a program; src/service/tests/jobs.rs carries it out
   blocked started_in_drain: it is no block; the story a-guest-started-on-a-drained-host-is-explained carries it out
   blocked signal_unread: its line ends only the warning; the story an-inverter-sleeps-every-night carries it out
-  blocked storage_undeclared/several: it is no block, and the owner must find the server first
-  causes remedy/wake_for_backups: it is no block; the story a-backup-share-sleeps-as-advised carries it out
+  causes remedy/name_server: it is no block, and the owner must find the server first
   causes remedy/stuck_on_voter: it is part of a warning, and of no block
   blocked ha_no_spare_vote: the warning outlasts a lease on purpose; tests/it/sentences.rs tries the spare vote
   blocked obstacle/no_restart_ha: both lines are needed together; the story an-ha-container-whose-rule-says-shutdown sets them

@@ -72,7 +72,6 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
                 .map(|command| (group.host.clone(), command.clone())),
         );
     }
-    commands.extend(advice.unmount_commands(home));
     commands.extend(advice.startup_commands(home));
     commands.extend(
         review

@@ -16,12 +16,10 @@ use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
-use spot_planner::facts::input::storage_servers::Server;
 use spot_planner::facts::storages::served::served_by_guest;
 use spot_planner::facts::{Facts, Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
-use spot_planner::plan::reports::undeclared_storages::undeclared_storages;
 use spot_planner::plan::{
     ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal, voters_without_journal,
     voters_without_report,
@@ -92,31 +90,6 @@ pub(super) fn with_all_guests_running(seen: &Observation) -> Observation {
     running
 }
 
-/// The storages whose server `spot` may stop, although no `serves` names them.
-fn missing_serves(policy: &Policy, view: &ClusterView) -> Vec<PolicyWarning> {
-    let facts = Facts::new(policy, &view.seen, &view.ledger, view.seen.at.civil);
-    let subject = |server: &Server| match server {
-        Server::Host(host) => WarningSubject::Host(host.clone()),
-        Server::Guest(vmid) => facts
-            .guest(*vmid)
-            .and_then(|guest| rule_index(&facts, guest))
-            .map_or(WarningSubject::Hosts, WarningSubject::Guests),
-    };
-
-    undeclared_storages(&facts)
-        .iter()
-        .map(|storage| {
-            let finding = storage.finding(&facts);
-            PolicyWarning {
-                topic: Topic::UndeclaredStorage(storage.name.clone()),
-                about: subject(storage.server),
-                sentence: finding.sentence,
-                remedy: finding.remedy.into(),
-            }
-        })
-        .collect()
-}
-
 impl ClusterComparison {
     pub(super) fn of(policy: &Policy, view: &ClusterView) -> ClusterComparison {
         let seen = &view.seen;
@@ -143,7 +116,6 @@ impl ClusterComparison {
             comparison.warnings.extend(rule_indexes.filter_map(|at| unmatched_rule(ctx, at)));
         });
 
-        comparison.warnings.extend(missing_serves(policy, view));
         comparison.warnings.extend(hosts_never_off(policy, view));
         comparison.gaps.extend(warnings::gaps(policy, seen));
         comparison
@@ -250,7 +222,7 @@ impl ClusterComparison {
 
     /// Records the storages that `server` serves by its rule, and that PVE does not have.
     fn add_served_storages(&mut self, ctx: &PlanContext<'_>, server: Guest<'_>, rule_index: usize) {
-        for storage in server.served_storages() {
+        for storage in server.rule.into_iter().flat_map(|rule| &rule.serves) {
             if !served_by_guest(ctx, server).any(|listed| listed.name == *storage) {
                 let (sentence, remedy) =
                     advice!(BLOCKED, "needs_mismatch/no_storage", guest = server.vmid, storage);

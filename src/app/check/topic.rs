@@ -34,7 +34,6 @@ pub enum Topic {
     NeedsCircle(BTreeSet<Vmid>),
     UnknownNeed(Match, NeededGuest),
     UnknownStorage(Vmid, String),
-    UndeclaredStorage(String),
     KeepsHostOn(Vmid),
     ShutDownInsteadOfMoved(Vmid),
     HibernatesNoGuest(Match),

@@ -5,10 +5,7 @@ use std::collections::BTreeMap;
 
 use spot_messages::list;
 use spot_model::Observation;
-use spot_planner::facts::input::storage_servers::{
-    StorageServers, is_declared_by, is_same_address,
-};
-use spot_policy::Policy;
+use spot_planner::facts::input::storage_servers::{StorageServers, is_same_address};
 
 /// The types of storage that a machine can serve, and the port at which it does.
 const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
@@ -17,7 +14,6 @@ const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
 /// The addresses `in_config` are left out too, because `spot.yaml` has them already.
 pub fn offers(
     seen: &Observation,
-    policy: Option<&Policy>,
     servers: &StorageServers,
     in_config: &[String],
 ) -> Vec<(String, String)> {
@@ -32,20 +28,12 @@ pub fn offers(
         let local = ["localhost", "127.0.0.1", "::1"].into_iter();
         local.chain(in_config.iter().map(String::as_str)).any(|own| is_same_address(own, server))
     };
-    let has_server = |(storage, _): &(String, String)| {
-        servers.of(storage).is_some() || policy.is_some_and(|policy| is_named(policy, storage))
-    };
+    let has_server = |(storage, _): &(String, String)| servers.has_server(storage);
     by_server
         .iter()
         .filter(|(server, storages)| !is_taken(server) && !storages.iter().any(has_server))
         .filter_map(|(server, storages)| offer(server, storages))
         .collect()
-}
-
-/// Whether any `serves` lists `storage`, so that its server is no news to the owner.
-fn is_named(policy: &Policy, storage: &str) -> bool {
-    policy.hosts().keys().any(|host| is_declared_by(policy, host, storage))
-        || policy.guest_rules().iter().flat_map(|rule| &rule.serves).any(|name| name == storage)
 }
 
 /// The offer for one server, whose `storages` are pairs of a name and a type.
@@ -56,12 +44,6 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
     let name: String =
         storage.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let address = if server.contains(':') { format!("[{server}]") } else { server.to_owned() };
-
-    let served = |(storage, kind): &(String, String)| {
-        let when = if kind == "pbs" { "backups" } else { "guests" };
-        format!("{{ storage: {storage}, busy_when: {when} }}")
-    };
-    let serves = storages.iter().map(served).collect::<Vec<_>>().join(", ");
 
     let (machine_keys, rule) = match kind.as_str() {
         "pbs" => (
@@ -82,9 +64,7 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
     };
 
     let config = format!("    machines:\n      {name}: {{ {machine_keys} }}");
-    let policy = format!(
-        "    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\", serves: [{serves}] }}{rule}"
-    );
+    let policy = format!("    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\" }}{rule}");
     let storages = list(storages.iter().map(|(name, _)| name));
     Some((
         format!("{server} serves {storages}, and could be off while no host needs that storage"),

@@ -4,13 +4,14 @@
 use spot_messages::list;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::facts::input::foreign_backups::ForeignBackups;
+use spot_planner::facts::input::storage_servers::StorageServers;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::hibernated_backups;
 use spot_planner::plan::{
     VoteOutlook, missed, moved_from_node, plan_without_journal, sleeps_through,
     voters_without_journal,
 };
-use spot_policy::{Policy, Serves};
+use spot_policy::Policy;
 
 use super::backups::JOBS_NOT_LISTED;
 use super::quorum::HOW_VOTES_ARE_READ;
@@ -31,7 +32,7 @@ pub(super) async fn jobs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindin
 
     replication(doctor, policy, &voters, api_host, findings).await;
     backups(doctor, policy, &voters, findings);
-    storages::undeclared(doctor, policy, findings);
+    storages::servers(doctor, policy, findings);
     qdevice_server(doctor, policy, findings);
 }
 
@@ -239,13 +240,9 @@ fn affected_hosts<'a>(
     policy: &'a Policy,
     job: &BackupJob,
 ) -> Vec<&'a HostName> {
-    let serves = |host: &&HostName| {
-        let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
-        serves.iter().any(|served| match served {
-            Serves::Storage { name, .. } => Some(name) == job.storage.as_ref(),
-            Serves::Qnetd => false,
-        })
-    };
+    let servers = StorageServers::find(Some(policy), &doctor.seen, &doctor.ledger);
+    let serves =
+        |host: &&HostName| job.storage.as_ref().is_some_and(|name| servers.is_on_host(host, name));
     let bound = doctor
         .hosts_that_may_sleep()
         .into_iter()

@@ -37,7 +37,7 @@ pub(super) async fn machines(
     let in_config: Vec<String> = apis.chain(devices).collect();
     let servers = StorageServers::find(doctor.policy, &doctor.seen, &doctor.ledger);
 
-    for offer in candidates::offers(&doctor.seen, doctor.policy, &servers, &in_config) {
+    for offer in candidates::offers(&doctor.seen, &servers, &in_config) {
         findings.start_with(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
     }
     Ok(())

@@ -4,7 +4,7 @@
 use spot_messages::list;
 use spot_model::Observation;
 use spot_model::Question;
-use spot_planner::facts::input::dependencies::are_declared;
+use spot_planner::facts::input::dependencies::{Dependencies, are_declared};
 use spot_planner::plan::reports::checks::mismatched_needs;
 use spot_planner::plan::{PlanContext, fault_of_needs, plan_without_journal};
 use spot_policy::Policy;
@@ -34,7 +34,9 @@ pub(super) fn guest_configurations(seen: &Observation) -> Vec<Question> {
 
 pub(super) fn needs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     let Some(policy) = doctor.policy else { return };
-    if !are_declared(policy) || !doctor.seen.is_complete() {
+    let has_none =
+        !are_declared(policy) && Dependencies::of(policy, &doctor.seen, &doctor.ledger).is_empty();
+    if has_none || !doctor.seen.is_complete() {
         return;
     }
 

@@ -1,13 +1,13 @@
-//! Storages whose server `spot` may stop. PVE does not know that a server is one of its hosts or
-//! guests, so the policy must say it.
+//! Who serves the storages, and how `spot` knows.
 
 use spot_model::{Observation, Question};
-use spot_planner::facts::Facts;
-use spot_planner::facts::input::storage_servers::Certainty;
-use spot_planner::plan::reports::undeclared_storages::undeclared_storages;
+use spot_planner::facts::input::server_lookups::lookups;
+use spot_planner::facts::input::storage_servers::{StorageServers, is_on_network};
+use spot_planner::ledger::Ledger;
 use spot_policy::Policy;
+use spot_pve::PveBackend;
 
-use super::{DoctorContext, DoctorFindings, FindingState, needs};
+use super::{ANSWER_TIMEOUT, DoctorContext, DoctorFindings, needs};
 
 /// The configurations that show which guest serves a storage, and which ones use it.
 pub(super) fn questions(seen: &Observation) -> Vec<Question> {
@@ -19,15 +19,33 @@ pub(super) fn questions(seen: &Observation) -> Vec<Question> {
     }
 }
 
-/// Adds the addresses that the reports show: those of their own hosts, and those in corosync.conf.
+/// Looks the servers up in the network. A name must be resolved before its address is contacted.
+pub(super) async fn look_up_servers(
+    backend: &mut PveBackend,
+    policy: Option<&Policy>,
+    mut seen: Observation,
+) -> Observation {
+    let ledger = Ledger::default();
+    for _ in 0..2 {
+        let mut open = lookups(&seen, &ledger, &StorageServers::find(policy, &seen, &ledger));
+        open.retain(|lookup| !seen.answers.contains_key(lookup));
+        if !open.is_empty() {
+            seen = backend.observe_once(&Vec::from_iter(open), ANSWER_TIMEOUT).await;
+        }
+    }
+    seen
+}
+
+/// Adds the mounts and the addresses that the reports show: those of their own hosts, and those in corosync.conf.
 pub(super) fn add_reported_addresses(doctor: &mut DoctorContext<'_>) {
     let seen = &mut doctor.seen;
     for (reporter, report) in &doctor.reports {
-        let Some(evidence) = report.as_ref().ok().and_then(|report| report.evidence.as_ref().ok())
-        else {
-            continue;
-        };
+        let Ok(report) = report else { continue };
+        let observed = seen.equipment.entry(reporter.clone()).or_default();
+        observed.equipment.mounts.clone_from(&report.equipment.mounts);
+        observed.reported = Some(seen.at);
 
+        let Ok(evidence) = &report.evidence else { continue };
         for (host, observed) in &seen.hosts {
             let addresses =
                 &mut seen.equipment.entry(host.clone()).or_default().equipment.addresses;
@@ -40,34 +58,33 @@ pub(super) fn add_reported_addresses(doctor: &mut DoctorContext<'_>) {
     }
 }
 
-pub(super) fn undeclared(
-    doctor: &DoctorContext<'_>,
-    policy: &Policy,
-    findings: &mut DoctorFindings,
-) {
+pub(super) fn servers(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut DoctorFindings) {
     let mut results = findings.start(
         "serves",
-        "GET /storage, the addresses of hosts and guests and this machine's neighbour table, \
-         against `serves` of the policies",
+        "GET /storage, the addresses and mounts of hosts and guests, this machine's neighbour \
+         table, and `serves` of the policies",
     );
-    if doctor.seen.storage_configs().is_none() {
+    let Some(configs) = doctor.seen.storage_configs() else {
         results.unknown("the storages of PVE could not be read", "try again");
         return;
+    };
+
+    let servers = StorageServers::find(Some(policy), &doctor.seen, &doctor.ledger);
+    let mut sentences: Vec<String> = servers.iter().map(ToString::to_string).collect();
+    for (storage, config) in configs {
+        if !config.disabled && is_on_network(&doctor.seen, storage) && !servers.has_server(storage)
+        {
+            sentences.push(format!(
+                "no host, machine or guest was found to serve storage {storage}; if one does, list \
+                 that storage under its `serves`"
+            ));
+        }
     }
 
-    let facts = Facts::new(policy, &doctor.seen, &doctor.ledger, doctor.seen.at.civil);
-    let undeclared = undeclared_storages(&facts);
-    if undeclared.is_empty() {
-        results.good(
-            "every storage on a host or machine that may be off, or in a guest that may stop, is \
-             named in its policy, as far as spot can tell who serves it",
-        );
+    if sentences.is_empty() {
+        results.good("no host, machine or guest serves a storage");
     }
-    for storage in undeclared {
-        let state = match storage.certainty {
-            Certainty::Known => FindingState::Fault,
-            Certainty::Likely(_) => FindingState::Warning,
-        };
-        results.add_block(state, storage.finding(&facts));
+    for sentence in sentences {
+        results.good(sentence);
     }
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use spot_messages::advice;
 use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, HostName, PowerDeviceKind, Question, TaskKind, Vmid};
+use spot_model::{Answer, GuestFacts, HostName, PowerDeviceKind, Question, TaskKind, Vmid};
 
 use super::quorum::{EvidenceState, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
@@ -23,9 +23,6 @@ const CONFIGURATION_AGE: Duration = Duration::from_secs(60);
 /// The maximum age of a host's own list of its guests. It must outlast the turn of the last check.
 const GUEST_LIST_AGE: Duration = Duration::from_secs(10);
 const GUESTS_AT_ONCE: usize = 32;
-/// Storage types that PVE keeps mounted on every host where they are enabled, even if no guest uses
-/// them.
-const MOUNTED: [&str; 2] = ["nfs", "cifs"];
 
 fn refusal((sentence, remedy): (String, String)) -> ClauseResult {
     ClauseResult::Refuse { code: None, until: None, sentence, remedy: remedy.into() }
@@ -128,8 +125,7 @@ pub(crate) fn no_device_server(input: &ClauseInput<'_>) -> ClauseResult {
     refuse_if(undeclared, || refusal(advice!(MACHINES, "no_device_server/unknown", host)))
 }
 
-/// No host has one of the machine's storages mounted, and no guest that runs or starts has a disk
-/// there.
+/// No guest that runs or starts uses one of the machine's storages.
 pub(crate) fn storage_unused(input: &ClauseInput<'_>) -> ClauseResult {
     let Some(uses) = uses(input).filter(|uses| !uses.storages.is_empty()) else {
         return ClauseResult::Pass;
@@ -178,13 +174,6 @@ fn check_storages(input: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), Cla
         }
 
         for user in members.iter().filter(is_configured_on) {
-            // A `before_off` hook may yet disable the storage; nothing is cleared until the hooks
-            // have ended.
-            let enabled = !config.disabled && !input.bounds.hooks_open.contains(host);
-            if enabled && MOUNTED.contains(&config.kind.as_str()) {
-                return Err(refusal(advice!(MACHINES, "storage_unused", host, storage, user)));
-            }
-
             sees_every_guest(input)?;
             unread.extend(check_guests(input, user, storage)?);
         }
@@ -213,8 +202,13 @@ fn check_guests(
             continue;
         }
 
+        // A CD-ROM image matters only for a start.
+        let is_busy = has_request || is_locked;
+        let uses_it = |facts: &GuestFacts| {
+            facts.attached.contains(storage) || (is_busy && facts.storages.contains(storage))
+        };
         match input.seen.answer(&Question::Guest(*guest), CONFIGURATION_AGE) {
-            Some(Answer::Guest(facts)) if facts.storages.contains(storage) => {
+            Some(Answer::Guest(facts)) if uses_it(facts) => {
                 let message = advice!(MACHINES, "storage_unused/guest", host, storage, guest);
                 return Err(refusal(message));
             }

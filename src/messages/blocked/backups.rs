@@ -150,7 +150,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "backup_held_off/drained",
-        "backup job {job} ({time}) needs {host}, which is drained and off",
+        "backup job {job} ({time}) needs {host}, which stays off while it is drained",
         "[spot undrain {host}]",
     ),
     (

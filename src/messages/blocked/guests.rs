@@ -15,13 +15,8 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "needs_mismatch/startup",
-        "when {host} boots, PVE does not start guest {guest} in the order that `needs` asks for",
+        "when {host} boots, PVE does not start guest {guest} in the order in which the guests need each other",
         "on {host}: `{command}`",
-    ),
-    (
-        "needs_mismatch/mounted",
-        "guest {guest} is not stopped while its storage {storage} is mounted on {hosts}",
-        "if it is not used there: `{command}`, then `umount /mnt/pve/{storage}` on {hosts}",
     ),
     (
         "needs_mismatch/no_storage",

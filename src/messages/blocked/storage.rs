@@ -4,34 +4,19 @@ use crate::Row;
 
 pub(super) const ROWS: &[Row] = &[
     (
-        "storage_undeclared",
-        "{server} serves storage {storage}, but its policy does not say so. spot keeps it on only while a running guest has a disk there. It does not start it for a guest or a backup",
-        "{fix}",
-    ),
-    (
-        "storage_undeclared/backups",
-        "{server} serves storage {storage}, but its policy does not say so. spot may switch it off while a backup needs it",
-        "{fix}",
-    ),
-    (
-        "storage_undeclared/by_name",
-        "{server} probably serves storage {storage}, but its policy does not say so. PVE has {name} as the server. spot may switch {server} off while other hosts use that storage",
-        "if it does, {fix}",
-    ),
-    (
-        "storage_undeclared/lvm",
-        "{server} probably serves storage {storage}, but its policy does not say so. That storage seems to be based on the iSCSI storage {iscsi}. spot may switch {server} off while other hosts use that storage",
-        "if it does, {fix}",
-    ),
-    (
-        "storage_undeclared/inactive",
+        "storage_lost",
         "storage {storage} became inactive on {on} just after spot had stopped {stopped}. That may be its server, but it could also be a router",
-        "{first}if {stopped} serves it, {fix}",
+        "{first}{fix}",
     ),
     (
-        "storage_undeclared/several",
+        "storage_lost/several",
         "storage {storage} became inactive on {on} just after spot had stopped {stopped}. One of them may be its server, but it could also be a router",
-        "{first}look up the server of {storage} under Datacenter → Storage; then list that storage under `serves` of its guest or host",
+        "{first}{fix}",
+    ),
+    (
+        "storage_lost/undone",
+        "storage {storage} became inactive on {on} just after spot had stopped {stopped}, and a running guest uses it. spot undoes that sleep. If the storage then returns, that host stays on with all its guests whenever the storage is in use",
+        "{fix}",
     ),
     (
         "serves_guests",
@@ -55,7 +40,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "storage_mounted",
-        "{host} serves storage {storage}, and {by} has it mounted ({kind})",
-        "before {host} goes off, `pvesm set {storage} --disable 1` and then `umount /mnt/pve/{storage}` on every other host (PVE does not unmount it); `--disable 0` when it is back",
+        "{host} serves {storage}, which {by} has mounted outside PVE's storages",
+        "add that share as a storage in PVE instead, which keeps its server on only while it is in use",
     ),
 ];

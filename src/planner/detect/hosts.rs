@@ -15,7 +15,8 @@ use spot_model::{
 
 use super::{BOOT_MARGIN, ChangeDetector, boot_by_wake, reboots, whole_seconds};
 use crate::facts::Facts;
-use crate::facts::input::storage_servers::is_server_address;
+use crate::facts::input::host_mounts;
+use crate::facts::input::storage_servers::{Server, StorageServers, is_server_address};
 use crate::facts::priority::outage;
 use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
 use crate::reasons::storage;
@@ -281,8 +282,11 @@ impl ChangeDetector<'_> {
             let mut equipment = known.updated_by(&observed.equipment);
             // Other addresses may change every day, and each change would be an entry.
             equipment.addresses.retain(|address| {
-                known.addresses.contains(address) || is_server_address(self.seen, address)
+                known.addresses.contains(address)
+                    || is_server_address(self.seen, &self.ledger, address)
             });
+            equipment.mounts =
+                host_mounts::of_host(self.seen, &self.ledger, host).cloned().collect();
             if equipment != *known {
                 self.note(Entry::HostEquipped { host: host.clone(), equipment });
             }
@@ -377,17 +381,20 @@ impl ChangeDetector<'_> {
     }
 
     /// Whether a host that comes up waits for this storage. It does not wait for one that was
-    /// missing the last time too, or that a guest serves: guests start only on a ready host.
+    /// missing the last time too, whose server sleeps, or that a guest serves: guests start only on
+    /// a ready host.
     fn is_awaited(&self, record: &HostRecord, storage: &String) -> bool {
         let config = self.seen.storage_configs().and_then(|configs| configs.get(storage));
         let base = config.and_then(|config| config.base.as_ref());
 
+        let may_stay_off = |server: &Server| match server {
+            Server::Host(host) => self.seen.is_absent(host) && self.ledger.waking(host).is_none(),
+            Server::Guest(_) => true,
+        };
         !record.missing_storages.contains(storage)
-            && !self
-                .policy
-                .into_iter()
-                .flat_map(|policy| policy.guest_rules())
-                .flat_map(|rule| &rule.serves)
-                .any(|served| served == storage || Some(served) == base)
+            && !StorageServers::find(self.policy, self.seen, &self.ledger)
+                .iter()
+                .filter(|found| found.storage == *storage || Some(&found.storage) == base)
+                .any(|found| may_stay_off(&found.server))
     }
 }

@@ -3,8 +3,11 @@
 pub mod dependencies;
 pub mod foreign_backups;
 pub(crate) mod guest_phase;
+pub mod guest_storages;
+pub mod host_mounts;
 pub mod identity;
 pub(crate) mod later_backups;
+pub mod server_lookups;
 pub mod storage_servers;
 pub(crate) mod view;
 pub mod watts;

@@ -1,5 +1,4 @@
 //! Which hosts and guests depend on the server of a storage.
 
-pub mod mounts;
+pub mod boot_order;
 pub mod served;
-pub mod undeclared;

@@ -20,7 +20,7 @@ use super::failure::AttemptKind;
 use super::guest::{GuestRecord, GuestState, LastGuestEvent};
 use super::host::HostRecord;
 use super::learned::keep_sample;
-use super::{BlockKey, Ledger, PolicyRecord, QDevice};
+use super::{BlockKey, Ledger, PolicyRecord, QDevice, ServerRecord, StartNeeds};
 
 impl Ledger {
     pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
@@ -240,8 +240,22 @@ impl Ledger {
                 record.state_storage.clone_from(storage);
                 record.onboot = *onboot;
             }
+            Entry::GuestNeeds { guest, needs } if *needs == StartNeeds::default() => {
+                self.start_needs.remove(guest);
+            }
+            Entry::GuestNeeds { guest, needs } => {
+                self.start_needs.insert(*guest, needs.clone());
+            }
 
             // The cluster.
+            Entry::ServerJudged { storage, server, experience } => {
+                self.servers.insert(ServerRecord {
+                    storage: storage.clone(),
+                    server: server.clone(),
+                    experience: *experience,
+                    since: at,
+                })
+            }
             Entry::InventorySeen { inventory, .. } => self.inventory_seen(inventory),
             Entry::ConfigVersion { version } => self.config_version_seen(at, *version),
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),

@@ -21,9 +21,6 @@ pub struct DeclinedPowerOff {
     /// `again`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rests_on: Option<u64>,
-    /// Its `before_off` hooks had run, and one of its storages was still mounted on another host.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub left_mounted: bool,
 }
 
 impl DeclinedPowerOff {

@@ -30,6 +30,7 @@ use super::links::HourLink;
 use super::not_moved::NotMoved;
 use super::off_booking::OffBooking;
 use super::pause::PausedBy;
+use super::storages::{Experience, Server, StartNeeds};
 use super::undo_log::Replaced;
 
 /// What a lease or a pause asks for.
@@ -683,6 +684,17 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         onboot: bool,
     },
+    /// What a guest needs to start, if that has changed.
+    GuestNeeds {
+        guest: Vmid,
+        needs: StartNeeds,
+    },
+    /// What a sleep or a wake has shown about a possible server of a storage.
+    ServerJudged {
+        storage: String,
+        server: Server,
+        experience: Experience,
+    },
     /// The guests and storages of a standalone host.
     InventorySeen {
         host: HostName,
@@ -830,9 +842,6 @@ pub enum Entry {
         host: HostName,
         hooks: Vec<String>,
         given_up: bool,
-        /// The hooks of `before_off` once left a storage enabled, and have disabled it this time.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        mounts_disabled: bool,
     },
 
     // Operations.

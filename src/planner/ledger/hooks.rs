@@ -36,10 +36,6 @@ pub struct HookRecord {
     /// When the last hook ended. A hook may change the host, so older observations may be out of
     /// date.
     pub ended_at: Option<Timestamp>,
-    /// Under the present policy, the hooks of `before_off` have all run and left a storage of the
-    /// host mounted on another one. It is reset when they have disabled it for a later sleep.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub left_mounted: bool,
     /// How long the latest successful runs of each hook of `after_on` took; the newest last.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub run_seconds: BTreeMap<String, VecDeque<u64>>,

@@ -538,10 +538,7 @@ impl HostRecord {
                 self.hooks.started(run, after_on);
             }
             Entry::HookEnded { failure, .. } => self.hooks.ended(at, failure.as_ref()),
-            Entry::HooksDue { hooks, mounts_disabled, .. } => {
-                self.hooks.left_mounted &= !mounts_disabled;
-                self.hooks.became_due(hooks);
-            }
+            Entry::HooksDue { hooks, .. } => self.hooks.became_due(hooks),
             Entry::PowerOffFailed { sentence, .. } => {
                 self.failed(at, AttemptKind::PowerOff, Some(sentence.clone()));
             }
@@ -549,7 +546,6 @@ impl HostRecord {
                 self.failed(at, AttemptKind::AbandonedDrain, Some(why.clone()));
             }
             Entry::PowerOffDeclined { declined, .. } => {
-                self.hooks.left_mounted |= declined.left_mounted;
                 self.declined = Some(declined.clone());
             }
             other => debug_assert!(false, "{other:?} is not about one host alone"),

@@ -11,6 +11,7 @@ mod operations;
 mod power;
 mod quorum;
 mod service;
+mod storages;
 mod wakes;
 
 use std::fmt;
@@ -59,10 +60,12 @@ impl Entry {
             | Entry::GuestGone { guest }
             | Entry::GuestKnown { guest, .. }
             | Entry::GuestCards { guest, .. }
+            | Entry::GuestNeeds { guest, .. }
             | Entry::GuestStateStorage { guest, .. }
             | Entry::ProblemRaised { guest: Some(guest), .. }
             | Entry::Blocked { guest: Some(guest), .. }
             | Entry::BlockLifted { guest: Some(guest), .. } => format!("guest {guest}"),
+            Entry::ServerJudged { server, .. } => server.to_string(),
             other => {
                 // Reading the field from JSON saves a list of the many entries that name a host.
                 let fields = serde_json::to_value(other).expect("an entry is always JSON");
@@ -238,6 +241,10 @@ impl fmt::Display for Entry {
             Entry::GuestNameDecided { guest, means } => guests::name_decided(*guest, *means),
             Entry::GuestStateStorage { guest, storage, .. } => {
                 guests::state_storage(*guest, storage.as_deref())
+            }
+            Entry::GuestNeeds { guest, needs } => storages::start_needs(*guest, needs),
+            Entry::ServerJudged { storage, server, experience } => {
+                storages::experience(storage, server, *experience)
             }
             Entry::GuestCards { guest, macs, answered, .. } => {
                 guests::mac_addresses(*guest, macs, answered)

@@ -17,6 +17,8 @@ mod replication;
 pub(super) mod restart;
 pub(super) mod rights;
 pub(super) mod rules;
+pub(super) mod server_search;
+pub(super) mod servers_first;
 pub(super) mod shutdown;
 pub(super) mod stopped_ha;
 pub mod target;

@@ -17,6 +17,5 @@ pub(super) mod returning_guests;
 pub mod rule_effects;
 pub(super) mod stuck_voters;
 pub mod token;
-pub mod undeclared_storages;
 pub mod upkeep;
 pub(super) mod watchdog;

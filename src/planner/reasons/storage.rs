@@ -1,14 +1,12 @@
 //! Storages that a machine or a host serves. A host or guest that needs such a storage gives its
 //! server a reason to be on.
 //!
-//! PVE mounts a network file system on every host that has it enabled, and such a host hangs while
-//! the server is off. So a machine that serves one must be on while any of those hosts is on, or
-//! about to be. Any other kind of storage is needed by the guests that use it, and by a host that
-//! boots: PVE starts its guests before `spot` can read what they use.
+//! A storage is needed by the guests that use it, and by a host that has mounted it without PVE. If
+//! the policy names it for a machine, a host that boots needs it too: its guests may use it in a way
+//! that PVE cannot see.
 //!
-//! The hooks of a machine may disable its storage while it sleeps. The mount is then no reason, so
-//! that they get to run, unless it is a [`LastingMount`]. PVE does not list a disabled storage, but
-//! the guests that need it still wake its server.
+//! The hooks of a machine may disable its storage while it sleeps. PVE does not list a disabled
+//! storage, but the guests that need it still wake its server.
 //!
 //! A server that is itself a host of the cluster gets a reason only until it is up and those guests
 //! run. After that the inhibitors keep it on. A lasting reason would draw guests to it, and might
@@ -26,12 +24,15 @@ use super::desired::DesiredState;
 use super::reason::{GuestScope, Reason, ReasonSource, wake_blocks};
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::guests::state_storage::starts_at_boot;
+use crate::facts::input::storage_servers::{Server, Source};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::{LastingMount, ServedStorage, lasting_mount, served};
+use crate::facts::storages::boot_order::is_started_by_boot;
+use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::windows::timed;
 use crate::facts::{Facts, Guest};
+use crate::ledger::Experience;
 
 /// A host unmounts its storages after it has left the cluster.
 const MAX_UNMOUNT_TIME: Duration = Duration::from_secs(120);
@@ -45,7 +46,9 @@ pub fn reasons(
     hosts: &BTreeMap<HostName, DesiredState>,
 ) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = served(facts, server)
+        .into_iter()
         .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(storage.host)))
+        .chain(undone_sleep(facts, server))
         .collect();
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
@@ -55,10 +58,22 @@ pub fn reasons(
     reasons
 }
 
+/// The reason of a host whose sleep may have taken a storage away. Its guests are started too,
+/// because any of them may be the server.
+fn undone_sleep(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
+    let mut suspected = facts.ledger.servers.with(Experience::Suspected);
+    let record =
+        suspected.find(|record| matches!(&record.server, Server::Host(name) if name == host))?;
+
+    let text = coded!(REASONS, "storage/suspected", storage = record.storage);
+    Some(Reason { guests: GuestScope::All, ..Reason::new(ReasonSource::Use, text, record.since) })
+}
+
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
     facts.open_windows(machine).iter().any(|window| window.for_backups)
         || served(facts, machine)
+            .into_iter()
             .any(|storage| reason_to_serve(facts, machine, storage, None).is_some())
 }
 
@@ -80,21 +95,19 @@ fn reason_to_serve(
 
     let is_machine = facts.seen.is_machine(server);
     let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
-    if is_machine && let Some(text) = need_of_host(facts, server, storage) {
+    if is_needed_by_host(facts, server, storage, wanted_since.is_some()) {
+        let text = coded!(REASONS, "storage", user = host, storage = storage.name);
         return Some(Reason::new(source, text, since));
     }
 
     let guest = facts
         .guests_on(host)
-        .filter(|guest| {
-            guest.facts(facts.seen).is_some_and(|config| config.needed.contains(storage.name))
-        })
-        .find(|guest| guest_needs_server(facts, *guest, server, reasons, wanted_since));
+        .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(storage.name)))
+        .find(|guest| guest_needs_server(facts, *guest, server, storage, reasons, wanted_since));
     let Some(guest) = guest else {
-        let relies_on_hooks = is_machine && (storage.is_mounted() || !storage.is_enabled);
-        let guest = facts.guests_on(host).find(|guest| {
-            relies_on_hooks && may_need(facts, *guest, storage.name, wanted_since.is_some())
-        })?;
+        let guest = facts
+            .guests_on(host)
+            .find(|guest| is_machine && may_need(facts, *guest, storage, wanted_since.is_some()))?;
         let text = coded!(
             REASONS,
             "storage/maybe",
@@ -113,70 +126,65 @@ fn reason_to_serve(
         .fold(since, Timestamp::max);
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
-    Some(Reason::new(source, text, since))
-}
-
-/// The code and sentence of the reason that the host of `storage` gives a `machine`, whatever its
-/// guests use: it has the storage mounted, or it boots.
-fn need_of_host(
-    facts: &Facts<'_>,
-    machine: &HostName,
-    storage: ServedStorage<'_>,
-) -> Option<(&'static str, String)> {
-    let user = storage.host;
-    if !storage.is_enabled {
-        // A job may be added while the machine sleeps, and would fail on the disabled storage.
-        let Some(LastingMount::Backup(job)) = lasting_mount(facts, machine, storage.name) else {
-            return None;
-        };
-        let is_woken_for_job = job
-            .storage
-            .as_ref()
-            .is_some_and(|target| facts.policy.is_on_for_backups(machine, target));
-        return (storage.is_mounted() && !is_woken_for_job).then(|| {
-            coded!(REASONS, "storage/backup", user, storage = storage.name, job = job.id)
-        });
-    }
-
-    let is_up = facts.seen.is_member(machine) && facts.ledger.host(machine).ready.is_some();
-    let mount = if storage.is_mounted() {
-        // No hook has disabled the storage of a machine that is down, so its mounts hang.
-        lasting_mount(facts, machine, storage.name).or((!is_up).then_some(LastingMount::Plain))
-    } else {
-        None
+    let guests = match storage.source {
+        Source::Experience => GuestScope::All,
+        _ => GuestScope::None,
     };
-
-    let storage = storage.name;
-    match mount {
-        Some(LastingMount::LeftEnabled) => Some(coded!(REASONS, "storage/hooks", user, storage)),
-        Some(LastingMount::Backup(job)) => {
-            Some(coded!(REASONS, "storage/backup", user, storage, job = job.id))
-        }
-        None if !may_be_booting(facts, user) => None,
-        Some(LastingMount::Plain) | None => Some(coded!(REASONS, "storage", user, storage)),
-    }
+    Some(Reason { guests, ..Reason::new(source, text, since) })
 }
 
-/// Whether `guest` may need a `storage` that hooks disable, without being known to: it runs and its
+/// Whether the host of `storage` gives `server` a reason, whatever its guests use.
+fn is_needed_by_host(
+    facts: &Facts<'_>,
+    server: &HostName,
+    storage: ServedStorage<'_>,
+    is_host_wanted: bool,
+) -> bool {
+    if !facts.seen.is_machine(server) {
+        let both_are_on = facts.seen.is_member(server) && is_on(facts, storage.host);
+        return storage.is_always_needed && is_host_wanted && !both_are_on;
+    }
+    storage.is_always_needed
+        || (storage.is_declared_for_guests()
+            && storage.is_enabled
+            && may_be_booting(facts, storage.host))
+}
+
+/// Whether `guest` may need the `storage` of a machine, without being known to: it runs and its
 /// configuration cannot be read, or its host is about to boot and then starts it or backs it up.
 ///
 /// A running guest that was only not asked about yet does not count. Otherwise each start of the
 /// service would wake the server. The inhibitors wait for its configuration.
-fn may_need(facts: &Facts<'_>, guest: Guest<'_>, storage: &str, is_host_wanted: bool) -> bool {
+fn may_need(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    storage: ServedStorage<'_>,
+    is_host_wanted: bool,
+) -> bool {
+    let config = facts.seen.storage_configs().and_then(|configs| configs.get(storage.name));
+    let is_for_disks =
+        storage.is_declared_for_guests() || config.is_some_and(|config| config.content.holds_disks);
     if is_on(facts, &guest.host) {
         // PVE does not answer for a guest that is being hibernated or moved.
-        return guest.phase.is_running()
+        return is_for_disks
+            && guest.phase.is_running()
             && facts.seen.gap(&Question::Guest(guest.vmid)).is_some()
             && !facts.ledger.has_request_for(guest.vmid);
     }
 
-    let config = facts.seen.guest_facts(guest.vmid);
+    // The journal has the network cards of every guest whose configuration was ever read.
+    let was_never_read =
+        facts.seen.guest_facts(guest.vmid).is_none() && guest.record.macs.is_empty();
+    let may_use_it = match facts.storages_of(guest) {
+        Some(known) => known.for_start.contains(storage.name.as_str()),
+        None => storage.is_declared_for_guests() || (is_for_disks && was_never_read),
+    };
     let will_be_used = || {
         starts_at_boot(facts, guest)
             || timed::should_run(facts, guest)
             || jobs_of(facts, guest).next().is_some()
     };
-    is_host_wanted && config.is_none_or(|config| config.needed.contains(storage)) && will_be_used()
+    is_host_wanted && may_use_it && will_be_used()
 }
 
 /// Whether a guest with a disk on a storage of `server` is a reason for that server now.
@@ -185,6 +193,7 @@ fn guest_needs_server(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     server: &HostName,
+    storage: ServedStorage<'_>,
     host_reasons: &[Reason],
     host_wanted_since: Option<Timestamp>,
 ) -> bool {
@@ -194,7 +203,11 @@ fn guest_needs_server(
     }
     // A host of the cluster is only woken for a running guest. Then the inhibitors keep it on.
     if is_on(facts, &guest.host) && guest.status == RunState::Running {
-        return !facts.seen.is_member(server);
+        let awaits_guests = *storage.source == Source::Experience && !is_active(facts, storage);
+        return !facts.seen.is_member(server) || awaits_guests;
+    }
+    if host_wanted_since.is_some() && is_started_by_boot(facts, guest) {
+        return true;
     }
     // Somebody has asked for this very guest.
     if host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) {
@@ -210,9 +223,20 @@ fn guest_needs_server(
     host_wanted_since.is_some() && timed::should_run(facts, guest)
 }
 
+fn is_active(facts: &Facts<'_>, storage: ServedStorage<'_>) -> bool {
+    let mut listed = facts.seen.storages.iter();
+    listed.any(|listed| {
+        listed.name == *storage.name && listed.host == *storage.host && listed.available
+    })
+}
+
 /// Since when `host` has had these `reasons`; `None` if it has none, or is left off in spite of
 /// them.
-fn wanted_since(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> Option<Timestamp> {
+pub(crate) fn wanted_since(
+    facts: &Facts<'_>,
+    host: &HostName,
+    reasons: &[Reason],
+) -> Option<Timestamp> {
     let since = reasons.iter().map(|reason| reason.since).min()?;
     let will_be_on = is_on(facts, host) || wake_blocks::may_wake(facts, host, reasons).is_ok();
     will_be_on.then_some(since)

@@ -8,7 +8,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{about, list};
 use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
-use spot_policy::Serves;
 
 use super::backup_runs::{later_runs, with_later_runs};
 use super::{Agenda, week};
@@ -428,13 +427,7 @@ impl Preview<'_> {
 
     /// The storages that the host serves, itself or by a guest.
     fn storages(&self) -> Vec<&String> {
-        let by_host =
-            self.facts.policy.host(self.host).into_iter().flat_map(|host| &host.serves).filter_map(
-                |served| match served {
-                    Serves::Storage { name, .. } => Some(name),
-                    Serves::Qnetd => None,
-                },
-            );
+        let by_host = self.facts.storage_servers.on_host(self.host).map(|found| &found.storage);
         let by_guests =
             self.facts.dependencies.servers().filter(|(_, guest)| self.is_down_with_host(*guest));
 

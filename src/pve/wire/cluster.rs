@@ -536,6 +536,8 @@ pub fn shutdown_policy(body: &[u8]) -> Result<Option<String>, String> {
 pub struct StorageEntry {
     pub name: String,
     pub server: Option<String>,
+    pub other_servers: Vec<String>,
+    pub path: Option<String>,
     pub kind: String,
     pub disabled: bool,
     pub nodes: Option<Vec<String>>,
@@ -558,6 +560,31 @@ pub fn storage_server(server: Option<String>, portal: Option<String>) -> Option<
     })
 }
 
+/// The types of storage that PVE itself has. A plugin may name its server under any key.
+const BUILT_IN_STORAGES: [&str; 15] = [
+    "btrfs",
+    "cephfs",
+    "cifs",
+    "dir",
+    "esxi",
+    "glusterfs",
+    "iscsi",
+    "iscsidirect",
+    "lvm",
+    "lvmthin",
+    "nfs",
+    "pbs",
+    "rbd",
+    "zfs",
+    "zfspool",
+];
+
+/// The IP address that a value is, with or without a port.
+fn address_in(value: &serde_json::Value) -> Option<String> {
+    let address = storage_server(None, Some(value.as_str()?.to_owned()))?;
+    address.parse::<std::net::IpAddr>().is_ok().then_some(address)
+}
+
 pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
     #[derive(Deserialize)]
     struct Entry {
@@ -577,12 +604,28 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         content: Option<String>,
         #[serde(default, deserialize_with = "text")]
         base: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        path: Option<String>,
+        #[serde(flatten)]
+        others: BTreeMap<String, serde_json::Value>,
     }
 
     let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
+        let mut servers = Vec::from_iter(storage_server(entry.server, entry.portal));
+        if entry.kind.as_deref().is_some_and(|kind| !BUILT_IN_STORAGES.contains(&kind)) {
+            for address in entry.others.values().filter_map(address_in) {
+                if !servers.contains(&address) {
+                    servers.push(address);
+                }
+            }
+        }
+
+        let mut servers = servers.into_iter();
         Ok(StorageEntry {
-            server: storage_server(entry.server, entry.portal),
+            server: servers.next(),
+            other_servers: servers.collect(),
+            path: entry.path,
             name: entry.storage.ok_or("a storage without a name")?,
             kind: entry.kind.unwrap_or_default(),
             disabled: entry.disable == Some(true),
@@ -597,6 +640,20 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn any_address_in_the_storage_of_a_plugin_names_a_server() {
+        let body = br#"{"data":[
+            {"storage":"a","type":"truenasplugin","tn_api_host":"192.168.1.30","tn_api_port":443,
+             "tn_dataset":"tank/pve","tn_discovery_portal":"10.9.0.30:3260"},
+            {"storage":"b","type":"rbd","monhost":"192.168.1.31"}]}"#;
+
+        let [plugin, built_in] = storages(body).unwrap().try_into().unwrap();
+
+        assert_eq!(plugin.server.as_deref(), Some("192.168.1.30"));
+        assert_eq!(plugin.other_servers, ["10.9.0.30"]);
+        assert_eq!(built_in.server, None);
+    }
 
     #[test]
     fn the_server_of_an_iscsi_storage_is_its_portal_without_the_port() {

@@ -72,9 +72,8 @@ fn title_of(code: &BlockCode) -> Title {
 
         PolicyRefused => Whole("The policy has an error"),
         PolicyUnreached => Whole("The policy cannot be fetched"),
-        StorageUndeclared | NoBackupJob | TrafficUncounted | UnknownHost => {
-            Whole("The policy does not match PVE")
-        }
+        StorageLost => Whole("A storage failed after a stop"),
+        NoBackupJob | TrafficUncounted | UnknownHost => Whole("The policy does not match PVE"),
 
         BackupFailed | BackupLost => Whole("A backup failed"),
         BackupHeldOff | BackupMissed => Whole("A backup will be missed"),

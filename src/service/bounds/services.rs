@@ -4,22 +4,35 @@ use std::collections::BTreeSet;
 
 use spot_gate::{MachineUses, QnetdIn};
 use spot_model::{HostName, Observation};
+use spot_planner::facts::input::storage_servers::{Source, StorageServers, is_pbs};
 use spot_planner::ledger::Ledger;
-use spot_policy::{BusyWhen, HostSettings, Policy, Qnetd, Serves};
+use spot_policy::{HostSettings, Policy, Qnetd, Serves};
 
-pub(super) fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
+pub(super) fn uses(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    machine: &HostName,
+) -> Option<MachineUses> {
     let host = policy.host(machine)?;
     let mut uses = MachineUses { checks: host.busy_while.clone(), ..MachineUses::default() };
     uses.backups.extend(policy.backups(machine).map(|(_, jobs)| jobs.storage.clone()));
-    for served in &host.serves {
-        match served {
-            Serves::Storage { name, busy_when: BusyWhen::Guests } => {
-                uses.storages.insert(name.clone());
-            }
-            Serves::Storage { name, busy_when: BusyWhen::Backups } => {
-                uses.backups.insert(name.clone());
-            }
-            Serves::Qnetd => {}
+
+    for served in StorageServers::find(Some(policy), seen, ledger).on_host(machine) {
+        let name = &served.storage;
+        let is_for_guests = match served.source {
+            Source::Policy { for_guests: true, for_backups: false } => true,
+            Source::Policy { for_guests: true, .. } => !is_pbs(seen, name),
+            _ => seen
+                .storage_configs()
+                .and_then(|configs| configs.get(name))
+                .is_some_and(|config| !config.is_pbs()),
+        };
+        if is_for_guests {
+            uses.storages.insert(name.clone());
+        }
+        if served.takes_backups(seen) {
+            uses.backups.insert(name.clone());
         }
     }
     Some(uses)

@@ -30,8 +30,7 @@ impl CommandContext<'_> {
 
         let sentence =
             format!("these hooks of {name} run now, because one has failed: {}", list(&hooks));
-        let due =
-            Entry::HooksDue { host: name.clone(), hooks, given_up: false, mounts_disabled: false };
+        let due = Entry::HooksDue { host: name.clone(), hooks, given_up: false };
         accepted.add(Accepted::recording(due, sentence.into()));
         Ok(accepted)
     }

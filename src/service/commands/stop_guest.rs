@@ -1,10 +1,7 @@
 //! `spot down --guest`: shuts down a guest that `spot` has started on request.
 
-use std::collections::BTreeSet;
-
 use spot_messages::{Text, list, text};
 use spot_model::{Here, Vmid};
-use spot_planner::facts::storages::undeclared::UndeclaredDiskStorages;
 use spot_planner::facts::usage::activity::use_state;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, RunOrigin};
@@ -74,15 +71,10 @@ impl CommandContext<'_> {
         self.ensure_not_frozen(&guest.host)?;
 
         let vmid = guest.vmid;
-        let undeclared = UndeclaredDiskStorages::of_guest(facts, guest);
-        let disk_users = facts
-            .guests()
-            .filter(|user| user.vmid != vmid && undeclared.used_by(facts, *user).is_some())
-            .map(|user| user.vmid);
-        let all_users: BTreeSet<_> = facts.dependencies.users_of(vmid).chain(disk_users).collect();
         let users = list(
-            all_users
-                .into_iter()
+            facts
+                .dependencies
+                .users_of(vmid)
                 .filter(|user| self.ledger.guest(*user).runs().is_some())
                 .map(|user| format!("guest {user}")),
         );
@@ -93,7 +85,7 @@ impl CommandContext<'_> {
             ("the server of the QDevice runs in it".into(), IN_PVE)
         } else if guest.ha.is_some() {
             ("the HA manager controls it".into(), IN_PVE)
-        } else if let Some(storage) = guest.served_storages().first() {
+        } else if let Some(storage) = facts.storage_servers.in_guest(vmid).next() {
             (format!("it serves the storage {storage}"), IN_PVE)
         } else if !users.is_empty() {
             (format!("it is needed by {users}"), "first stop the guests that need it")

@@ -1,8 +1,11 @@
 //! Storages that became inactive just after `spot` had stopped something, although nothing pointed
 //! to their server. What was stopped may be that server, or a router on the way to it.
 //!
+//! If a running guest has lost its disk after the sleep of a host, that sleep is undone, once for
+//! each storage and host. The planner then judges whether that has brought the storage back.
+//!
 //! The suspicion is kept while the storage works again, so that it is one warning and not one for
-//! each night. It ends when the policy names the storage, or when the same stop does no harm.
+//! each night. It ends when the server is known, or when the same stop does no harm.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -11,12 +14,12 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Observation, ObservedStorage, ReportedStatus};
+use spot_planner::facts::guests::own_rule::place_of_rule;
 use spot_planner::facts::input::storage_servers::{Server, is_on_network};
-use spot_planner::facts::storages::served::is_declared;
-use spot_planner::facts::{Blocked, Facts, blocked};
-use spot_planner::ledger::{GuestState, LeaveCause, Ledger, StopCause};
-use spot_planner::plan::reports::undeclared_storages::fix_if_served_by;
-use spot_policy::Policy;
+use spot_planner::facts::priority::outage;
+use spot_planner::facts::{Blocked, Facts, Guest, blocked};
+use spot_planner::ledger::{Entry, Experience, GuestState, LeaveCause, Ledger, StopCause};
+use spot_policy::{Policy, Serves};
 
 /// PVE lists a storage as available for five minutes after it last worked, and a host takes a while
 /// to shut down.
@@ -52,17 +55,29 @@ struct Suspicion {
     /// Where and when the storage last became inactive.
     host: HostName,
     at: Timestamp,
+    /// A sleep was undone for it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_undone: bool,
+}
+
+/// What one turn has shown.
+#[derive(Default)]
+pub(super) struct Suspicions {
+    /// One for each storage whose server may have been stopped.
+    pub findings: Vec<Blocked>,
+    /// The entries that undo a sleep.
+    pub entries: Vec<Entry>,
 }
 
 impl InactiveStorages {
-    /// Follows one turn, and returns a finding for each storage whose server may have been stopped.
+    /// Follows one turn.
     pub fn follow(
         &mut self,
         policy: &Policy,
         seen: &Observation,
         ledger: &Ledger,
         now: Timestamp,
-    ) -> Vec<Blocked> {
+    ) -> Suspicions {
         if seen.is_complete() {
             self.follow_interruptions(seen, ledger, now);
             // Only its configuration shows whether a storage is on the network.
@@ -73,7 +88,7 @@ impl InactiveStorages {
         }
         // Working out the facts takes time, and most clusters never have a suspicion.
         if self.suspicions.is_empty() {
-            return Vec::new();
+            return Suspicions::default();
         }
 
         let facts = Facts::new(policy, seen, ledger, now);
@@ -82,10 +97,22 @@ impl InactiveStorages {
             let is_unread = seen.storage_configs().is_none();
             !is_in_policy(&facts, storage) && (is_unread || has_unknown_server(&facts, storage))
         });
-        self.suspicions
-            .iter()
-            .map(|(storage, suspicion)| suspicion.finding(&facts, storage))
-            .collect()
+
+        let mut found = Suspicions::default();
+        for (storage, suspicion) in &mut self.suspicions {
+            if self.interruptions.contains_key(storage)
+                && let Some(host) = suspicion.sleep_to_undo(&facts, storage)
+            {
+                suspicion.is_undone = true;
+                found.entries.push(Entry::ServerJudged {
+                    storage: storage.clone(),
+                    server: Server::Host(host),
+                    experience: Experience::Suspected,
+                });
+            }
+            found.findings.push(suspicion.finding(&facts, storage));
+        }
+        found
     }
 
     fn follow_interruptions(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
@@ -125,7 +152,8 @@ impl InactiveStorages {
                     suspects.retain(|suspect| earlier.suspects.contains(suspect));
                 }
                 if !suspects.is_empty() {
-                    let suspicion = Suspicion { suspects, host: host.clone(), at };
+                    let suspicion =
+                        Suspicion { suspects, host: host.clone(), at, is_undone: false };
                     self.suspicions.insert(storage.clone(), suspicion);
                 }
             }
@@ -153,15 +181,39 @@ impl InactiveStorages {
 }
 
 impl Suspicion {
+    /// The next host to wake again. They are tried one after the other, so that it shows which one
+    /// brings the storage back.
+    fn sleep_to_undo(&self, facts: &Facts<'_>, storage: &str) -> Option<HostName> {
+        let records = &facts.ledger.servers;
+        let is_being_tried =
+            records.with(Experience::Suspected).any(|tried| tried.storage == storage);
+        if is_being_tried || running_user(facts, storage).is_none() {
+            return None;
+        }
+
+        self.suspects
+            .iter()
+            .filter_map(|suspect| sleeping_host(facts, suspect))
+            .find(|host| records.of(storage, &Server::Host((*host).clone())).is_none())
+            .cloned()
+    }
+
     fn finding(&self, facts: &Facts<'_>, storage: &String) -> Blocked {
         let on = &self.host;
         let stopped = list(&self.suspects);
-        let first = self.bring_back(facts, storage);
-
         let only = self.suspects.first().filter(|_| self.suspects.len() == 1);
-        let finding = match only.and_then(|server| fix_if_served_by(facts, storage, server)) {
-            Some(fix) => blocked!("storage_undeclared/inactive", storage, on, stopped, first, fix),
-            None => blocked!("storage_undeclared/several", storage, on, stopped, first),
+        let fix = match only.and_then(|server| declaration(facts, storage, server)) {
+            Some(line) => format!("if {stopped} serves it, {line}"),
+            None => phrase!(CAUSES, "remedy/name_server", storage),
+        };
+
+        let first = self.bring_back(facts, storage);
+        let finding = if self.is_undone {
+            blocked!("storage_lost/undone", storage, on, stopped, fix)
+        } else if only.is_some() {
+            blocked!("storage_lost", storage, on, stopped, first, fix)
+        } else {
+            blocked!("storage_lost/several", storage, on, stopped, first, fix)
         };
         finding.part(storage)
     }
@@ -174,16 +226,63 @@ impl Suspicion {
             .filter(|suspect| stopped_at(facts.ledger, suspect, facts.now).is_some())
             .map(|suspect| format!("`{}`", command_to_start(facts.ledger, suspect)))
             .collect();
-        let user = facts.guests().find(|guest| {
-            guest.phase.is_running()
-                && guest.facts(facts.seen).is_some_and(|config| config.attached.contains(storage))
-        });
 
-        match user {
+        match running_user(facts, storage) {
             Some(user) if !commands.is_empty() => {
                 phrase!(CAUSES, "remedy/bring_back", commands = list(commands), user = user.vmid)
             }
             Some(_) | None => String::new(),
+        }
+    }
+}
+
+fn running_user<'a>(facts: &Facts<'a>, storage: &str) -> Option<Guest<'a>> {
+    facts.guests().find(|guest| {
+        guest.phase.is_running()
+            && facts.storages_of(*guest).is_some_and(|known| known.in_use.contains(storage))
+    })
+}
+
+/// The host for whose sleep `suspect` is stopped, unless a person or an outage wants it off, or the
+/// policy says that it serves nothing.
+fn sleeping_host<'a>(facts: &Facts<'a>, suspect: &'a Server) -> Option<&'a HostName> {
+    stopped_at(facts.ledger, suspect, facts.now)?;
+    let host = match suspect {
+        Server::Host(host) => host,
+        Server::Guest(vmid) => {
+            let guest = facts.guest(*vmid)?;
+            let (last, how) = guest.record.stopped()?;
+            let is_excluded = guest.rule.is_some_and(|rule| rule.serves.is_nothing());
+            (how.is_for_drain() && !is_excluded).then_some(&last.host)?
+        }
+    };
+
+    let record = facts.ledger.host(host);
+    let is_held_off = record.down_since().is_some()
+        || record.booked_off_until(facts.now).is_some()
+        || record.drained().is_some()
+        || outage::affecting(facts, host, None).is_some();
+    (!is_held_off && !facts.policy.host(host)?.serves.is_nothing()).then_some(host)
+}
+
+/// How to write in the policy that `server` serves `storage`.
+fn declaration(facts: &Facts<'_>, storage: &str, server: &Server) -> Option<String> {
+    match server {
+        Server::Host(host) => {
+            let declared = &facts.policy.host(host)?.serves;
+            let line = Serves::line(declared.iter().cloned().chain(Serves::for_any_use(storage)));
+            Some(if declared.is_empty() {
+                format!("add `{line}` to {host} in its policy")
+            } else {
+                format!("replace `serves` of {host} in its policy with `{line}`")
+            })
+        }
+        Server::Guest(vmid) => {
+            let guest = facts.guest(*vmid)?;
+            let declared = guest.rule.into_iter().flat_map(|rule| &rule.serves);
+            let storages: Vec<&str> = declared.map(String::as_str).chain([storage]).collect();
+            let (place, written) = place_of_rule(facts, guest);
+            Some(format!("{place}: `{}`", written.serving(&storages)))
         }
     }
 }
@@ -199,15 +298,15 @@ fn is_reliable(seen: &Observation, ledger: &Ledger, listed: &ObservedStorage) ->
 
 fn is_in_policy(facts: &Facts<'_>, storage: &str) -> bool {
     let mut backups = facts.policy.rules().iter().filter_map(|rule| rule.for_backups.as_ref());
-    is_declared(facts, storage) || backups.any(|wanted| wanted.storage == storage)
+    facts.storage_servers.has_server(storage) || backups.any(|wanted| wanted.storage == storage)
 }
 
-/// Whether `storage` is an enabled network storage without a known or likely server.
+/// Whether `storage` is an enabled network storage without a known server.
 fn has_unknown_server(facts: &Facts<'_>, storage: &str) -> bool {
     let config = facts.seen.storage_configs().and_then(|configs| configs.get(storage));
     config.is_some_and(|config| !config.disabled)
         && is_on_network(facts.seen, storage)
-        && facts.storage_servers.of(storage).is_none()
+        && !facts.storage_servers.has_server(storage)
 }
 
 /// The guests, hosts and machines whose stop by `spot` may show in PVE's storages just now.

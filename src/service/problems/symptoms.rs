@@ -216,7 +216,6 @@ impl Outcomes<'_> {
         }
         block.code.has(Flag::IntendedWait)
             || is_left_to_user(host, block)
-            || is_mount_in_use(host, block)
             || (block.code.has(Flag::AwaitsTask) && self.hanging_tasks().next().is_none())
     }
 
@@ -242,13 +241,6 @@ impl Outcomes<'_> {
 /// Whether `block` leaves a machine on that a person has switched on.
 fn is_left_to_user(host: &HostView, block: &BlockView) -> bool {
     host.may_be_in_use_unnoticed && matches!(block.code, BlockCode::Unwatched | BlockCode::NoOff)
-}
-
-/// Whether `block` is a mount while `host` waits for a guest that uses one of its storages. A block
-/// does not name its storage, so another mount counts as an obstacle only once that wait is over.
-fn is_mount_in_use(host: &HostView, block: &BlockView) -> bool {
-    block.code == BlockCode::StorageMounted
-        && host.holds.iter().any(|other| other.code == BlockCode::ServesGuests)
 }
 
 /// Unlike other tasks, a console or a login does not end by itself, and may have been forgotten.

@@ -29,6 +29,9 @@ pub(super) fn storages(context: &RequestContext) -> Answer {
             let is_iscsi = matches!(file.kind.as_str(), "iscsi" | "iscsidirect" | "zfs");
             entry[if is_iscsi { "portal" } else { "server" }] = json!(address);
         }
+        if let Some(path) = file.directory() {
+            entry["path"] = json!(path);
+        }
         if let Some(base) = &file.base {
             entry["base"] = json!(format!("{base}:0.0.0.scsi-36001405a1b2c3d4e5f60718293a4b5c6"));
         }

@@ -6,8 +6,8 @@ use serde_json::{Map, Value, json};
 use spot_model::{GuestKind, HostName, Mac};
 
 use super::{
-    Answer, ApiRefusal, RequestContext, ResponseData, bad_parameter, ceph, failed, guest,
-    host_services, past, replication, report, tasks, versions,
+    Answer, ApiRefusal, PROXY_PATIENCE, RequestContext, ResponseData, bad_parameter, ceph, failed,
+    guest, host_services, past, replication, report, tasks, versions,
 };
 use crate::guests::{Guest, GuestRunState};
 use crate::power::{Host, RequestedBy};
@@ -196,7 +196,12 @@ pub(super) fn route(
 }
 
 fn system_report(context: &mut RequestContext) -> Answer {
-    let takes = context.world.hosts[&context.executing_host].report_takes;
+    let takes = context.world.report_time(&context.executing_host);
+    // Only pvedaemon may make a report, and the proxy in front of it gives up.
+    if takes > PROXY_PATIENCE {
+        return Err(ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE));
+    }
+
     let text = report::text(context.world, &context.executing_host);
     Ok(ResponseData { takes, ..ResponseData::new(&text) })
 }

@@ -34,6 +34,7 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let _ = writeln!(out, "==== info about storage ====\n");
     command(&mut out, "cat /etc/pve/storage.cfg", &storage_cfg(world));
     command(&mut out, "pvesm status", &pvesm_status(world, at));
+    command(&mut out, "findmnt --ascii", &findmnt(world, at));
 
     let _ = writeln!(out, "==== info about virtual guests ====\n");
     command(&mut out, "qm list", &qm_list(world, at));
@@ -176,6 +177,22 @@ fn pvesm_status(world: &World, at: &HostName) -> String {
         let name = &storage.file.name;
         let kind = &storage.file.kind;
         let _ = writeln!(out, "{name:<12} {kind:>8} {state:>10} 264212084 20198283 75087604 7.64%");
+    }
+    out
+}
+
+fn findmnt(world: &World, at: &HostName) -> String {
+    let row = |target: &str, source: &str, kind: &str, options: &str| {
+        format!("{target:<48} {source:<64} {kind:<6} {options}\n")
+    };
+
+    let mut out = row("TARGET", "SOURCE", "FSTYPE", "OPTIONS");
+    out += &row("/", "/dev/mapper/pve-root", "ext4", "rw,relatime");
+    for (mount, server) in world.mounts(at) {
+        let Some(server) = server else { continue };
+        let export = mount.path.rsplit('/').next().unwrap_or_default();
+        out +=
+            &row(&format!("|-{}", mount.path), &format!("{server}:/{export}"), "nfs4", "rw,hard");
     }
     out
 }

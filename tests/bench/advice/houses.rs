@@ -109,11 +109,9 @@ impl House {
         guests[1]["needs"] = json!([NAS]);
         guests[2]["needs"] = json!([NAS]);
 
-        let mut tank =
-            json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by_guest": NAS });
+        let tank = json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by_guest": NAS });
         for command in commands {
             match command.as_str() {
-                "pvesm set tank --nodes host2" => tank["hosts"] = json!(["host2"]),
                 "qm set 100 --startup order=1,up=60" => {
                     guests[0]["startup"] = json!({ "order": 1, "up": 60 });
                 }
@@ -159,9 +157,8 @@ impl House {
         let home = read_home(self.world(now(), &[]), here.clone()).await;
         let advice = accepted_advice(&home);
 
-        let mounts = advice.unmount_commands(&home).into_iter().map(|(_, command)| command);
         let startup = advice.startup_commands(&home).into_iter().map(|(_, command)| command);
-        let commands: Vec<_> = mounts.chain(startup).collect();
+        let commands: Vec<_> = startup.collect();
         let world = self.world(now() - WARM_UP, &commands);
 
         let mut policy = advice.policy;

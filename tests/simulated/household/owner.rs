@@ -190,8 +190,7 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     house.until(NEVER, || is_repaired() && !is_held()).await;
     let owner = when_free(house).await?;
     // The remedy of `backup_wake` is for work on the host, which is finished by now.
-    // An undeclared server stays so, because the homes that have one test just that.
-    if is_gone() || ["backup_wake", "storage_undeclared"].contains(&warning.code.as_str()) {
+    if is_gone() || warning.code == "backup_wake" {
         return None;
     }
 

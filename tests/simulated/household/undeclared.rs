@@ -1,8 +1,9 @@
-//! Homes with a storage server that the policy does not declare. The owner must be warned of it, and
-//! no guest may lose its disk to a server that `spot` can know.
+//! Homes with a storage server that the policy does not declare. No guest may run without its
+//! storage, and the server must sleep when nothing uses it.
 //!
-//! The homes and their lives are drawn like the others, and then get the server. Its guest keeps a
-//! host on against the policy, so only the warning and the safety rules of the simulator are judged.
+//! The homes and their lives are drawn like the others, and then get the server. Its user keeps a
+//! host on against the policy, so a full life is judged only by the safety rules of the simulator.
+//! The hours are judged in a life in which nothing happens, against the same home without that user.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -13,9 +14,10 @@ use libtest_mimic::Failed;
 use serde_json::{Value, json};
 use spot_model::Vmid;
 
+use crate::diary::{Diary, Subject};
 use crate::home::{Home, Host, Shape, guest, list, pick};
 use crate::noisy::write_log;
-use crate::periods::local;
+use crate::periods::{Period, local, minutes, widened, without};
 use crate::run::{Household, LeftAlone};
 use crate::{life, seeds};
 
@@ -23,6 +25,10 @@ const SERVER: Vmid = Vmid(180);
 const USER: Vmid = Vmid(181);
 const MACHINE: Host = "vault";
 const STORAGE: &str = "share";
+const OWN_STORAGE: &str = "own";
+
+/// A server is woken this long before its user at most, and is off this long after it.
+const MARGIN: Duration = minutes(45);
 
 /// What serves the storage, and what shows that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +38,7 @@ enum ServerKind {
     GuestWithFixedAddress,
     Machine,
     Host,
-    /// This server and the next are only likely.
+    /// This server and the next are found by a clue.
     HostByDnsName,
     LvmWithoutBase,
 }
@@ -74,33 +80,68 @@ fn play(seed: u64, days: u32) -> Vec<String> {
         _ => pick(random, &[UserKind::Always, UserKind::Late, UserKind::Late, UserKind::Beside]),
     };
 
-    let (mut home, host) = std::iter::repeat_with(|| Home::draw(&mut random.fork()))
-        .find_map(|home| host_for_server(&home).map(|host| (home, host)))
-        .expect("homes are drawn until one fits");
-    add_server(&mut home, host, server);
-    add_user(&mut home, host, user);
+    let home_seed = random.u64(..);
+    let household = |has_user: bool, episodes| {
+        let random = &mut Rng::with_seed(home_seed);
+        let (mut home, host) = std::iter::repeat_with(|| Home::draw(&mut random.fork()))
+            .find_map(|home| host_for_server(&home).map(|host| (home, host)))
+            .expect("homes are drawn until one fits");
+        add_server(&mut home, host, server);
+        add_user(&mut home, host, user, if has_user { STORAGE } else { OWN_STORAGE });
+        (Household { home: Rc::new(home), episodes, days }, host)
+    };
+    let end = local(days, Duration::ZERO);
+    let judged = |name: &str, household: &Household, judge: &dyn Fn(&Diary) -> Vec<String>| {
+        let LeftAlone { diary, mut log, .. } = household.play_and_leave_alone(end, Duration::ZERO);
+        let mut faults = judge(&diary);
+        faults.extend(diary.promises_broken.into_iter().map(|(_, what)| what));
 
-    let household = Household { home: Rc::new(home), episodes: life::draw(random, days), days };
-    let LeftAlone { diary, mut log, .. } =
-        household.play_and_leave_alone(local(days, Duration::ZERO), Duration::ZERO);
+        if !faults.is_empty() {
+            log.sort_by_key(|(at, _)| *at);
+            write_log(&format!("undeclared-{name}-{seed}"), &household.home, &log);
+        }
+        faults
+    };
 
-    // Without `serves`, nothing promises that the server runs when its user is started.
-    let early_start = format!("guest {USER} was started without guest {SERVER}");
-    let mut faults: Vec<String> = diary
-        .promises_broken
-        .into_iter()
-        .map(|(_, what)| what)
-        .filter(|what| !what.contains(&early_start))
-        .collect();
-    if !diary.warnings.iter().any(|sent| sent.code == "storage_undeclared") {
-        faults.push("the owner was not warned".to_owned());
-    }
+    let (lively, host) = household(true, life::draw(random, days));
+    let mut faults = judged("lively", &lively, &|_| Vec::new());
 
-    if !faults.is_empty() {
-        log.sort_by_key(|(at, _)| *at);
-        write_log(&format!("undeclared-{seed}"), &household.home, &log);
-    }
+    let host = if server == ServerKind::Machine { MACHINE } else { host };
+    let unused = household(false, Vec::new()).0.play_and_leave_alone(end, Duration::ZERO).diary;
+    faults.extend(judged("quiet", &household(true, Vec::new()).0, &|diary| {
+        let serving = match server {
+            ServerKind::GuestInNeighbourTable | ServerKind::GuestWithFixedAddress => {
+                Subject::Guest(SERVER)
+            }
+            _ => Subject::Host(host),
+        };
+        let deprived = uncovered(diary, Subject::Guest(USER), diary.times_up(serving), end)
+            .map(|time| format!("guest {USER} ran without its storage during {time:?}"));
+
+        let explained = diary
+            .times_up(Subject::Guest(USER))
+            .chain(unused.times_up(Subject::Host(host)))
+            .map(|time| widened(&time, MARGIN, MARGIN));
+        let wasted = uncovered(diary, Subject::Host(host), explained, end)
+            .map(|time| format!("{host} was on during {time:?}, although nothing used it"));
+        deprived.chain(wasted).collect()
+    }));
+
     faults.iter().map(|what| format!("seed {seed} ({server:?}, {user:?}): {what}")).collect()
+}
+
+/// The times before `end` at which `subject` was up, and which are not among those of `cover`.
+fn uncovered(
+    diary: &Diary,
+    subject: Subject,
+    cover: impl Iterator<Item = Period>,
+    end: Duration,
+) -> impl Iterator<Item = Period> {
+    let cover: Vec<_> = cover.collect();
+    let up = diary.times_up(subject).filter(move |time| time.start < end);
+    let parts: Vec<_> =
+        up.flat_map(|time| without([time.start..time.end.min(end)], cover.clone())).collect();
+    parts.into_iter()
 }
 
 /// A host that sleeps after its window, in a cluster without machines and without iSCSI.
@@ -152,7 +193,8 @@ fn add_server(home: &mut Home, host: Host, kind: ServerKind) {
                 json!([{ "storage": "lun", "busy_when": "guests" }]);
         }
     }
-    list(&mut home.story["storages"]).push(storage);
+    let own = json!({ "name": OWN_STORAGE, "kind": "lvmthin" });
+    list(&mut home.story["storages"]).extend([storage, own]);
 }
 
 /// A NAS that has the same window as `host`.
@@ -165,9 +207,9 @@ fn add_machine(home: &mut Home, host: Host) {
         json!({ "tier": "medium", "mac": mac, "wake": { "proven": true } });
 }
 
-fn add_user(home: &mut Home, server_host: Host, kind: UserKind) {
+fn add_user(home: &mut Home, server_host: Host, kind: UserKind, storage: &str) {
     let mut user = guest(USER, "vm", "archive", "host1");
-    user["disks"][0]["storage"] = json!(STORAGE);
+    user["disks"][0]["storage"] = json!(storage);
 
     match kind {
         UserKind::Always => add_guest(home, user, json!({ "pinned": true })),

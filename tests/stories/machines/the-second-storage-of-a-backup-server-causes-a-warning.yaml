@@ -16,4 +16,4 @@ policy:
 begins: Mon 09:00
 ends: Mon 11:00
 expect:
-  - { warned: [storage_undeclared], of: [backup] }
+  - { warned: [backup_missed], of: [backup] }

@@ -1,8 +1,6 @@
 # host2 serves the media storage by NFS (`serves`), and the films VM on host1 has its disk there.
 # host2's window closes at six. It stays on as long as that VM runs.
-# At eight the VM is shut down. Now only the mount remains, which would hang host1, and the owner is told how to disable
-# it.
-# He does so at nine, and host2 sleeps.
+# At eight the VM is shut down. Only the mount remains, and host2 sleeps.
 home: reference
 storages:
   - { name: media, shared: true, kind: nfs, served_by: host2 }
@@ -21,10 +19,8 @@ policy:
 begins: Mon 07:30
 events:
   - { at: "Mon 20:00", stop_guest: 130 }
-  - { at: "Mon 21:00", disable_storage: { storage: media, disabled: true } }
 ends: Tue 07:00
 expect:
-  - { from: "Mon 08:15", until: "Mon 20:55", on: [host2] }
-  - { at: "Mon 19:00", running: [130], shown: [serves_guests, storage_mounted], of: [host2] }
-  - { at: "Mon 20:50", shown: [storage_mounted], of: [host2] }
-  - { at: "Mon 22:15", off: [host2] }
+  - { from: "Mon 08:15", until: "Mon 20:00", on: [host2] }
+  - { at: "Mon 19:00", running: [130], shown: [serves_guests], of: [host2] }
+  - { at: "Mon 20:45", off: [host2] }

@@ -24,7 +24,6 @@ events:
   - { at: "Mon 16:05", up: host3, until: "Mon 20:10", by: anna }
 ends: Mon 20:40
 expect:
-  - { warned: [storage_undeclared], of: [210] }
   - { warned: [goes_off], of: [host2] }
   - { at: "Mon 20:05", running: [110, 210, 220] }
   - { at: "Mon 20:30", off: [host2, host3] }

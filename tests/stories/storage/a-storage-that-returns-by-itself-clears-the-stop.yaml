@@ -19,5 +19,5 @@ events:
   - { at: "Mon 23:16", storage: { storage: tank, active: true } }
 ends: Mon 23:45
 expect:
-  - { until: "Mon 23:16", warned: [storage_undeclared] }
+  - { until: "Mon 23:16", warned: [storage_lost] }
   - { from: "Mon 23:16", off: [host2] }

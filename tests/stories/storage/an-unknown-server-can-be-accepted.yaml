@@ -13,7 +13,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { any: true }, otherwise: shutdown }]
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
-  accept: [{ problem: storage_undeclared, of: tank }]
+  accept: [{ problem: storage_lost, of: tank }]
 begins: Mon 18:00
 ends: Mon 23:45
 expect:

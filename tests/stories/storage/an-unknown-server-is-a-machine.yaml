@@ -1,7 +1,7 @@
 # PVE reaches the machine at an address that spot.yaml does not have.
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host3, state: off }]
-machines: [{ name: filer, kind: nas, state: off, mac: "a8:a1:59:00:00:09" }]
+machines: [{ name: filer, state: off, mac: "a8:a1:59:00:00:09" }]
 storages: [{ name: tank, kind: nfs, shared: true, served_by: filer, server: 192.168.1.99 }]
 guests:
   - { vmid: 210, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
@@ -21,4 +21,4 @@ begins: Mon 18:00
 ends: Mon 20:30
 expect:
   - { from: "Mon 18:01", until: "Mon 20:00", at_most: { notices: 0 } }
-  - { from: "Mon 20:02", warned: [storage_undeclared] }
+  - { from: "Mon 20:02", warned: [storage_lost] }

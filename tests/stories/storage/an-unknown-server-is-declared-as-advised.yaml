@@ -19,5 +19,5 @@ events:
     policy: { guests: [{ match: { vmid: [210] }, serves: tank, otherwise: keep-awake }, { match: { any: true }, otherwise: shutdown }] }
 ends: Mon 23:50
 expect:
-  - { until: "Mon 23:15", warned: [storage_undeclared] }
+  - { until: "Mon 23:15", warned: [storage_lost] }
   - { from: "Mon 23:30", at_most: { notices: 0 } }

@@ -19,6 +19,6 @@ events: [{ at: "Tue 19:00", service_down: 20m }]
 ends: Wed 01:00
 expect:
   - { from: "Mon 18:01", until: "Mon 23:01", at_most: { notices: 0 } }
-  - { from: "Mon 23:02", until: "Mon 23:15", warned: [storage_undeclared] }
+  - { from: "Mon 23:02", until: "Mon 23:15", warned: [storage_lost] }
   - { from: "Mon 18:01", at_most: { notices: 1 } }
   - { at: "Tue 23:30", off: [host2] }

@@ -17,4 +17,4 @@ begins: Mon 18:00
 events: [{ at: "Mon 23:06", storage: { storage: tank, active: false } }]
 ends: Mon 23:30
 expect:
-  - { from: "Mon 23:08", warned: [storage_undeclared] }
+  - { from: "Mon 23:08", warned: [storage_lost] }

@@ -1,4 +1,5 @@
-# A running VM loses its disk with a NAS that spot could not know. The warning begins with the command that helps.
+# After `spot down`, a running VM loses its disk with a NAS that spot could not know. That command is not undone, and the
+# warning begins with the command that helps.
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host3, state: off }]
 storages: [{ name: tank, kind: nfs, shared: true, served_by_guest: 210, mac_unseen: true }]
@@ -14,8 +15,9 @@ policy:
   guests: [{ match: { any: true }, otherwise: shutdown }]
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 18:00
-events: [{ at: "Mon 23:20", up: host2 }]
+events: [{ at: "Mon 22:00", down: host2, yes: true }, { at: "Mon 23:20", up: host2 }]
 ends: Mon 23:40
 expect:
-  - { from: "Mon 23:02", until: "Mon 23:15", warned: [storage_undeclared] }
+  - { from: "Mon 22:02", until: "Mon 22:15", warned: [storage_lost] }
+  - { from: "Mon 22:15", until: "Mon 23:20", off: [host2] }
   - { at: "Mon 23:35", running: [110, 210] }

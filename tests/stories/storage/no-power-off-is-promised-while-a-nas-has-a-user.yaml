@@ -25,6 +25,5 @@ events:
   - { at: "Mon 23:20", load: { guest: 211, cpu: 1%, network: 0 kB/s } }
 ends: Tue 01:30
 expect:
-  - { warned: [storage_undeclared], of: [210] }
   - { at: "Tue 00:50", running: [110, 210], shown: [guest_needed], of: [host2] }
   - { at: "Tue 01:20", off: [host2] }

@@ -9,16 +9,6 @@ use crate::facts::input::dependencies::Dependencies;
 /// The proposed `up=` of a needed guest that has none: a NAS takes about this long to boot.
 const PROPOSED_DELAY_SECONDS: u32 = 60;
 
-/// The command that leaves a storage enabled only on these `hosts`.
-pub fn restrict_storage<'h>(
-    seen: &'h Observation,
-    storage: &str,
-    hosts: impl IntoIterator<Item = &'h HostName>,
-) -> String {
-    let nodes: Vec<&str> = hosts.into_iter().map(|host| seen.node(host)).collect();
-    format!("pvesm set {storage} --nodes {}", nodes.join(","))
-}
-
 /// A change of one guest's "Start at boot" and start order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StartupChange {

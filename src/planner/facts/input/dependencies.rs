@@ -12,19 +12,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use spot_model::{Mac, Observation, Vmid};
 use spot_policy::{GuestRule, GuestTraits, NeededGuest, Policy};
 
+use super::guest_storages::GuestStorages;
 use super::identity::{Bearer, Service, is_by_vmid, macs_of, meant_among};
+use super::storage_servers::StorageServers;
 use crate::ledger::Ledger;
 
 /// What decides about the dependencies of one guest.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub struct GuestSetup<'a> {
     pub vmid: Vmid,
     pub name: Option<&'a str>,
     pub bearer: Bearer,
     pub macs: &'a BTreeSet<Mac>,
     pub rule: Option<&'a GuestRule>,
-    /// The storages that it needs to start; `None` until its configuration has been read.
-    pub storages: Option<&'a BTreeSet<String>>,
+    pub serves: Vec<&'a String>,
+    /// The storages whose servers are started for it.
+    pub needs_storages: Vec<&'a str>,
+    /// The storages whose servers are not stopped under it.
+    pub uses_storages: Vec<&'a str>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -110,7 +115,18 @@ pub fn are_declared(policy: &Policy) -> bool {
 impl Dependencies {
     /// The dependencies between the guests of the observed cluster.
     pub fn of(policy: &Policy, seen: &Observation, ledger: &Ledger) -> Dependencies {
-        if !are_declared(policy) {
+        Dependencies::with(policy, seen, ledger, &StorageServers::find(Some(policy), seen, ledger))
+    }
+
+    /// The same, for a caller that has found the `servers` already.
+    pub fn with(
+        policy: &Policy,
+        seen: &Observation,
+        ledger: &Ledger,
+        servers: &StorageServers,
+    ) -> Dependencies {
+        let has_servers = servers.guests().next().is_some();
+        if !has_servers && !are_declared(policy) {
             return Dependencies::default();
         }
 
@@ -122,14 +138,21 @@ impl Dependencies {
             .map(|(vmid, guest)| {
                 let traits = GuestTraits::of(*vmid, guest)
                     .or_known_name(|| ledger.guest(*vmid).name.as_deref());
-                let storages = seen.guest_facts(*vmid).map(|config| &config.needed);
+                let storages =
+                    has_servers.then(|| GuestStorages::of(seen, ledger, *vmid)).flatten();
                 GuestSetup {
                     vmid: *vmid,
                     name: traits.name,
                     bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid), seen),
                     macs: macs_of(seen, ledger, *vmid),
                     rule: matcher.rule(&traits),
-                    storages,
+                    serves: servers.in_guest(*vmid).collect(),
+                    needs_storages: storages.iter().flat_map(GuestStorages::needed).collect(),
+                    uses_storages: storages
+                        .iter()
+                        .flat_map(GuestStorages::protected)
+                        .copied()
+                        .collect(),
                 }
             })
             .collect();
@@ -138,13 +161,13 @@ impl Dependencies {
     }
 
     pub fn between(guests: &[GuestSetup<'_>]) -> Dependencies {
-        let mut servers: BTreeMap<&String, Vec<GuestSetup<'_>>> = BTreeMap::new();
+        let mut servers: BTreeMap<&str, Vec<GuestSetup<'_>>> = BTreeMap::new();
         for guest in guests {
-            for storage in guest.rule.iter().flat_map(|rule| &rule.serves) {
-                servers.entry(storage).or_default().push(*guest);
+            for storage in &guest.serves {
+                servers.entry(storage).or_default().push(guest.clone());
             }
         }
-        let servers: BTreeMap<&String, Providers> = servers
+        let servers: BTreeMap<&str, Providers> = servers
             .iter()
             .map(|(storage, guests)| (*storage, Providers::of_storage(guests)))
             .collect();
@@ -160,16 +183,17 @@ impl Dependencies {
                 dependencies.add(user.vmid, providers);
             }
 
-            for providers in
-                user.storages.into_iter().flatten().filter_map(|name| servers.get(name))
-            {
+            for providers in user.needs_storages.iter().filter_map(|name| servers.get(name)) {
                 dependencies.add(user.vmid, providers);
+            }
+            for providers in user.uses_storages.iter().filter_map(|name| servers.get(name)) {
+                dependencies.protect(user.vmid, providers);
             }
         }
 
         dependencies.servers = servers
             .into_iter()
-            .map(|(storage, providers)| (storage.clone(), providers.meant))
+            .map(|(storage, providers)| (storage.to_owned(), providers.meant))
             .collect();
         dependencies
     }
@@ -180,16 +204,26 @@ impl Dependencies {
             self.users.entry(*needed).or_default().insert(user);
         }
 
+        self.protect(user, providers);
+
+        if let Some(unknown) = &providers.unknown {
+            self.unknown.entry(user).or_insert_with(|| unknown.clone());
+        }
+    }
+
+    /// Keeps the running `providers` from being stopped under `user`.
+    fn protect(&mut self, user: Vmid, providers: &Providers) {
         // A server does not use its own copy.
         if !providers.running.contains(&user) {
             for running in &providers.running {
                 self.users.entry(*running).or_default().insert(user);
             }
         }
+    }
 
-        if let Some(unknown) = &providers.unknown {
-            self.unknown.entry(user).or_insert_with(|| unknown.clone());
-        }
+    /// Whether no guest needs another, or serves a storage.
+    pub fn is_empty(&self) -> bool {
+        self.users.is_empty() && self.servers.is_empty() && self.unknown.is_empty()
     }
 
     /// The guests that need any other.
@@ -262,8 +296,6 @@ mod tests {
             .join(", ");
         let policy = must_read(&format!("hosts: {{ a: {{ tier: low }} }}\nguests: [{rules}]"));
 
-        let storages: Vec<_> =
-            guests.iter().map(|guest| BTreeSet::from([guest.2.into()])).collect();
         let macs = BTreeSet::new();
         let setups: Vec<_> = guests
             .iter()
@@ -275,7 +307,9 @@ mod tests {
                 bearer: Bearer { vmid: Vmid(vmid), claim: Claim::New, service: Service::Running },
                 macs: &macs,
                 rule: policy.guest_rules().get(index),
-                storages: storages.get(index),
+                serves: policy.guest_rules()[index].serves.iter().collect(),
+                needs_storages: vec![guest.2],
+                uses_storages: vec![guest.2],
             })
             .collect();
 

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, BackupRun, HostName, Observation, ObservedStorage};
-use spot_policy::{HostSettings, Policy, Serves};
+use spot_policy::Policy;
 
 use super::dependencies::Dependencies;
+use super::storage_servers::StorageServers;
 use crate::ledger::Ledger;
 
 /// The storage that PVE creates on each host's own disk.
@@ -48,13 +49,16 @@ impl<'a> ForeignBackups<'a> {
             return BTreeSet::new();
         }
 
-        let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
-        // Any host may serve a shared storage that the policy does not name.
-        if self.local_storage(storage, node).is_none() && !self.has_server(storage, &dependencies) {
+        let servers = StorageServers::find(Some(self.policy), self.seen, self.ledger);
+        // Any host may serve a shared storage whose server is unknown.
+        if self.local_storage(storage, node).is_none() && !self.has_server(storage, &servers) {
             return BTreeSet::new();
         }
 
-        hosts.retain(|host| !self.may_run_a_server(host, &dependencies));
+        let dependencies = Dependencies::with(self.policy, self.seen, self.ledger, &servers);
+        hosts.retain(|host| {
+            servers.on_host(host).next().is_none() && !self.may_run_a_server(host, &dependencies)
+        });
         hosts
     }
 
@@ -65,8 +69,8 @@ impl<'a> ForeignBackups<'a> {
         let is_directory = self
             .local_storage(storage, node)
             .is_some_and(|local| local.kind.as_deref() == Some("dir"));
-        let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
-        if !is_directory || storage == OWN_DIRECTORY || self.has_server(storage, &dependencies) {
+        let servers = StorageServers::find(Some(self.policy), self.seen, self.ledger);
+        if !is_directory || storage == OWN_DIRECTORY || self.has_server(storage, &servers) {
             return BTreeSet::new();
         }
 
@@ -94,22 +98,12 @@ impl<'a> ForeignBackups<'a> {
             .find(|listed| listed.host == *node && listed.name == storage && !listed.shared)
     }
 
-    /// Whether the policy says what serves `storage`.
-    fn has_server(self, storage: &str, dependencies: &Dependencies) -> bool {
-        let serves_storage = |(host, settings): (&HostName, &HostSettings)| {
-            let is_declared = settings
-                .serves
-                .iter()
-                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage));
-            if is_declared {
-                return true;
-            }
-            // A machine that is woken for backups to a storage is taken to be its server.
-            self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage)
-        };
-
-        self.policy.hosts().iter().any(serves_storage)
-            || dependencies.servers().any(|(served, _)| served == storage)
+    /// Whether it is known what serves `storage`. A machine that is woken for backups to it is taken
+    /// to be its server.
+    fn has_server(self, storage: &str, servers: &StorageServers) -> bool {
+        let mut machines = self.seen.machines.keys();
+        servers.has_server(storage)
+            || machines.any(|machine| self.policy.is_on_for_backups(machine, storage))
     }
 
     /// Whether a guest that serves any storage, or that such a guest needs, may be on `host`.

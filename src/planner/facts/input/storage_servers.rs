@@ -1,130 +1,213 @@
-//! Who serves a storage: a host, a machine or a guest. PVE names only an address, so this is worked
-//! out from what is known of each, whatever the policy lists under `serves`.
+//! Who serves a storage: a host, a machine or a guest?
 //!
-//! A server is *known* if it has that address, and *likely* if only a name or the layout of the
-//! storages points to it. Only a known server may change what `spot` does.
+//! If a `serves` lists the storage, that is the answer. Otherwise the server is searched for, because
+//! PVE names only an address. A server that is found counts exactly like one that is listed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Mac, Neighbours, Observation, ObservedStorage, StorageConfig, Vmid};
-use spot_policy::{GuestTraits, Policy, Serves};
+use spot_policy::{BusyWhen, GuestRule, GuestTraits, Policy, Serves};
 
+use super::host_mounts;
 use super::identity::{Bearer, Claim, Service, macs_of, name_of};
-use crate::ledger::Ledger;
+pub use crate::ledger::Server;
+use crate::ledger::{Experience, Ledger};
 
 /// PVE reports a storage as inactive within this time after its server has stopped.
-const INACTIVE_WITHIN: Duration = Duration::from_mins(10);
+pub const INACTIVE_WITHIN: Duration = Duration::from_mins(10);
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Server {
-    /// A host of the cluster, or a machine beside it.
-    Host(HostName),
-    Guest(Vmid),
+/// How `spot` knows a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// Its `serves` lists the storage, for these kinds of use.
+    Policy { for_guests: bool, for_backups: bool },
+    /// It has the address or the name that the storage has as its server.
+    Address(String),
+    /// Its network card has answered at that address.
+    Card(Ipv4Addr),
+    /// It is named like this DNS name, which is the server of the storage.
+    SimilarName(String),
+    /// The storage is a shared LVM storage without `base`, and nothing else uses this iSCSI storage.
+    UnusedIscsi(String),
+    /// The storage is of type `drbd`, and so lies on the hosts that have it.
+    Drbd,
+    /// The storage failed when this host went to sleep, and came back with it. The real server may
+    /// be any of its guests.
+    Experience,
 }
 
-impl std::fmt::Display for Server {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Server::Host(host) => write!(f, "{host}"),
-            Server::Guest(vmid) => write!(f, "guest {vmid}"),
+impl Source {
+    /// Whether it only points to the server, and may be wrong.
+    pub fn is_clue(&self) -> bool {
+        matches!(self, Source::SimilarName(_) | Source::UnusedIscsi(_))
+    }
+}
+
+/// One server of one storage.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StorageServer {
+    /// The name of a storage of PVE, or the source of one of the [`host_mounts`].
+    pub storage: String,
+    pub server: Server,
+    pub source: Source,
+}
+
+impl StorageServer {
+    pub fn is_declared(&self) -> bool {
+        matches!(self.source, Source::Policy { .. })
+    }
+
+    /// Whether any backup may write to the storage, so that its server waits for each.
+    pub fn takes_backups(&self, seen: &Observation) -> bool {
+        let config = seen.storage_configs().and_then(|configs| configs.get(&self.storage));
+        match self.source {
+            Source::Policy { for_guests: true, for_backups: true } => {
+                config.is_none_or(|config| config.content.holds_backups)
+            }
+            Source::Policy { for_backups, .. } => for_backups,
+            _ => config.is_some_and(|config| config.content.holds_backups),
         }
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Certainty {
-    Known,
-    Likely(Clue),
+impl std::fmt::Display for StorageServer {
+    /// What is served, and how `spot` knows.
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} serves storage {}: ", self.server, self.storage)?;
+        match &self.source {
+            Source::Policy { .. } => write!(f, "its policy says so"),
+            Source::Address(address) => write!(f, "it has the address {address}"),
+            Source::Card(address) => write!(f, "its network card answers at {address}"),
+            Source::SimilarName(name) => write!(f, "it is named like the server {name}"),
+            Source::UnusedIscsi(iscsi) => {
+                write!(f, "that storage seems to be based on its iSCSI storage {iscsi}")
+            }
+            Source::Drbd => write!(f, "a DRBD storage lies on the hosts that have it"),
+            Source::Experience => {
+                write!(f, "that storage failed when it went to sleep, and came back with it")
+            }
+        }
+    }
 }
 
-/// What points to a likely server.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Clue {
-    /// The storage has this DNS name as its server.
-    DnsName(String),
-    /// It is a shared LVM storage without `base`, and nothing else uses this iSCSI storage.
-    UnusedIscsi(String),
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StorageServer {
-    pub server: Server,
-    pub certainty: Certainty,
-}
-
-/// The server of each storage that has a known or likely one. Disabled storages are included.
+/// The servers of all storages, including the disabled ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct StorageServers(BTreeMap<String, StorageServer>);
+pub struct StorageServers(Vec<StorageServer>);
 
 impl StorageServers {
-    /// `policy` is needed only for an LVM storage on an iSCSI storage whose server is declared.
     pub fn find(policy: Option<&Policy>, seen: &Observation, ledger: &Ledger) -> StorageServers {
-        let Some(configs) = seen.storage_configs() else { return StorageServers::default() };
+        let cluster = Cluster { policy, seen, ledger };
+        let mut servers = StorageServers(cluster.declared());
+        let configs = || seen.storage_configs().into_iter().flatten();
 
-        let cluster = Cluster { seen, ledger };
-        let by_address = |(name, config): (&String, &StorageConfig)| {
-            Some((name.clone(), cluster.server_at(config.server.as_ref()?)?))
-        };
-        let mut servers = StorageServers(configs.iter().filter_map(by_address).collect());
+        for (storage, config) in configs() {
+            if config.kind == "drbd" {
+                let hosts = seen.hosts.keys().filter(|host| !seen.is_machine(host));
+                let found = hosts.filter(|host| config.is_for(host)).cloned().map(Server::Host);
+                servers.add(&cluster, storage, found.map(|host| (host, Source::Drbd)));
+            } else {
+                let found = config.servers().filter_map(|address| cluster.server_at(address));
+                servers.add(&cluster, storage, found);
+            }
+        }
+        for (_, mount) in host_mounts::all(seen, ledger) {
+            servers.add(&cluster, &mount.source, cluster.server_at(&mount.server));
+        }
 
-        let without_base: Vec<_> =
-            configs.keys().filter(|name| may_lie_on_iscsi(seen, name)).collect();
-        if !without_base.is_empty()
-            && let Some(server) = cluster.server_of_unused_iscsi(policy, configs, &servers)
-        {
-            servers.0.extend(without_base.into_iter().map(|name| (name.clone(), server.clone())));
+        for (storage, _) in configs().filter(|(name, _)| may_lie_on_iscsi(seen, name)) {
+            servers.add(&cluster, storage, cluster.server_of_unused_iscsi(&servers));
+        }
+        for record in ledger.servers.with(Experience::Confirmed) {
+            if seen.storage_configs().is_none_or(|configs| configs.contains_key(&record.storage)) {
+                servers.add(
+                    &cluster,
+                    &record.storage,
+                    [(record.server.clone(), Source::Experience)],
+                );
+            }
         }
         servers
     }
 
-    pub fn of(&self, storage: &str) -> Option<&StorageServer> {
-        self.0.get(storage)
+    /// Adds the servers that were `found` for a storage, unless it has one already.
+    fn add(
+        &mut self,
+        cluster: &Cluster<'_>,
+        storage: &str,
+        found: impl IntoIterator<Item = (Server, Source)>,
+    ) {
+        if self.has_server(storage) {
+            return;
+        }
+
+        for (server, source) in found {
+            let is_refuted = source.is_clue()
+                && cluster.ledger.servers.of(storage, &server) == Some(Experience::Refuted);
+            let is_known = self.of(storage).any(|known| known.server == server);
+            if !is_refuted && !is_known && !cluster.serves_nothing(&server) {
+                self.0.push(StorageServer { storage: storage.to_owned(), server, source });
+            }
+        }
     }
 
-    /// The server of `storage`, unless that is only likely.
-    pub fn known_of(&self, storage: &str) -> Option<&Server> {
-        let found = self.of(storage).filter(|found| found.certainty == Certainty::Known)?;
-        Some(&found.server)
-    }
-
-    pub fn iter(&self) -> impl Iterator<Item = (&String, &StorageServer)> {
+    pub fn iter(&self) -> impl Iterator<Item = &StorageServer> {
         self.0.iter()
     }
 
-    /// The storages whose server is known, each with that server.
-    pub fn known(&self) -> impl Iterator<Item = (&String, &Server)> {
-        self.iter()
-            .filter(|(_, found)| found.certainty == Certainty::Known)
-            .map(|(storage, found)| (storage, &found.server))
+    pub fn of<'s>(&'s self, storage: &str) -> impl Iterator<Item = &'s StorageServer> {
+        self.iter().filter(move |found| found.storage == storage)
     }
 
-    /// The guests that are known to serve a storage of type `pbs`.
+    pub fn has_server(&self, storage: &str) -> bool {
+        self.of(storage).next().is_some()
+    }
+
+    /// What `host` serves itself, without its guests.
+    pub fn on_host<'s>(&'s self, host: &HostName) -> impl Iterator<Item = &'s StorageServer> {
+        self.iter().filter(move |found| matches!(&found.server, Server::Host(name) if name == host))
+    }
+
+    pub fn is_on_host(&self, host: &HostName, storage: &str) -> bool {
+        self.on_host(host).any(|found| found.storage == storage)
+    }
+
+    /// The storages that a guest serves.
+    pub fn in_guest(&self, vmid: Vmid) -> impl Iterator<Item = &String> {
+        let served = self.iter().filter(move |found| found.server == Server::Guest(vmid));
+        served.map(|found| &found.storage)
+    }
+
+    /// What `host` and its guests serve.
+    pub fn at<'s>(
+        &'s self,
+        seen: &Observation,
+        host: &HostName,
+    ) -> impl Iterator<Item = &'s StorageServer> {
+        self.iter().filter(move |found| host_of(seen, &found.server) == Some(host))
+    }
+
+    /// The storages that guests serve, each with such a guest.
+    pub fn guests(&self) -> impl Iterator<Item = (&String, Vmid)> {
+        self.iter().filter_map(|found| match found.server {
+            Server::Guest(vmid) => Some((&found.storage, vmid)),
+            Server::Host(_) => None,
+        })
+    }
+
+    /// The guests that serve a storage of type `pbs`.
     pub fn backup_guests(&self, seen: &Observation) -> BTreeSet<Vmid> {
-        self.known()
-            .filter(|(storage, _)| is_pbs(seen, storage))
-            .filter_map(|(_, server)| match server {
-                Server::Guest(vmid) => Some(*vmid),
-                Server::Host(_) => None,
-            })
-            .collect()
-    }
-
-    /// The storages that `host` itself is known to serve, without those of its guests.
-    pub fn known_on<'s>(&'s self, host: &'s HostName) -> impl Iterator<Item = &'s String> {
-        self.known()
-            .filter(move |(_, server)| matches!(server, Server::Host(name) if name == host))
-            .map(|(storage, _)| storage)
+        self.guests().filter(|(storage, _)| is_pbs(seen, storage)).map(|(_, vmid)| vmid).collect()
     }
 }
 
-/// Whether the `serves` of `host` lists `storage`.
-pub fn is_declared_by(policy: &Policy, host: &HostName, storage: &str) -> bool {
-    let mut served = policy.host(host).into_iter().flat_map(|settings| &settings.serves);
-    served.any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
+/// The server itself, or the host of that guest.
+pub fn host_of<'a>(seen: &'a Observation, server: &'a Server) -> Option<&'a HostName> {
+    match server {
+        Server::Host(host) => Some(host),
+        Server::Guest(vmid) => Some(&seen.guests.get(vmid)?.host),
+    }
 }
 
 /// Whether the storage with this `name` is on a Proxmox Backup Server.
@@ -138,7 +221,8 @@ pub fn is_pbs(seen: &Observation, name: &str) -> bool {
 /// Whether `storage` has a server, known or not.
 pub fn is_on_network(seen: &Observation, storage: &str) -> bool {
     let config = seen.storage_configs().and_then(|configs| configs.get(storage));
-    config.is_some_and(|config| config.server.is_some()) || may_lie_on_iscsi(seen, storage)
+    config.is_some_and(|config| config.server.is_some() || config.kind == "drbd")
+        || may_lie_on_iscsi(seen, storage)
 }
 
 /// Whether `storage` is a shared LVM storage without `base`, beside an iSCSI storage. PVE's dialog
@@ -150,12 +234,14 @@ fn may_lie_on_iscsi(seen: &Observation, storage: &str) -> bool {
         && seen.storages.iter().any(|listed| listed.name == storage && listed.shared)
 }
 
-/// Whether `address` is the server of any storage.
-pub fn is_server_address(seen: &Observation, address: &str) -> bool {
+/// Whether `address` is the server of any storage or mount.
+pub fn is_server_address(seen: &Observation, ledger: &Ledger, address: &str) -> bool {
     let configs = seen.storage_configs().into_iter().flat_map(BTreeMap::values);
     configs
-        .filter_map(|config| config.server.as_ref())
-        .any(|server| is_same_address(server, address))
+        .flat_map(StorageConfig::servers)
+        .chain(host_mounts::all(seen, ledger).map(|(_, mount)| &mount.server))
+        .flat_map(|server| seen.addresses_of(server))
+        .any(|server| ip_address(address) == Some(server))
 }
 
 /// The addresses of storage servers for which one of a guest's `macs` was the last to answer. The
@@ -174,25 +260,90 @@ pub fn answered_addresses(
 
 /// What is known of the hosts, machines and guests.
 struct Cluster<'a> {
+    policy: Option<&'a Policy>,
     seen: &'a Observation,
     ledger: &'a Ledger,
 }
 
-impl Cluster<'_> {
-    fn server_at(&self, address: &str) -> Option<StorageServer> {
-        let known = |server| StorageServer { server, certainty: Certainty::Known };
-        if let Some(host) = self.hosts().find(|host| self.has_address(host, address)) {
-            return Some(known(Server::Host(host.clone())));
+impl<'a> Cluster<'a> {
+    /// What the `serves` of hosts and guests list. A rule that applies to no guest, for example
+    /// because an earlier one matches, lists nothing.
+    fn declared(&self) -> Vec<StorageServer> {
+        let Some(policy) = self.policy else { return Vec::new() };
+
+        let mut declared = Vec::new();
+        for (host, settings) in policy.hosts() {
+            for served in &settings.serves {
+                let Serves::Storage { name, .. } = served else { continue };
+                let lists = |busy_when| {
+                    settings.serves.contains(&Serves::Storage { name: name.clone(), busy_when })
+                };
+                let source = Source::Policy {
+                    for_guests: lists(BusyWhen::Guests),
+                    for_backups: lists(BusyWhen::Backups),
+                };
+                let entry = StorageServer {
+                    storage: name.clone(),
+                    server: Server::Host(host.clone()),
+                    source,
+                };
+                if !declared.contains(&entry) {
+                    declared.push(entry);
+                }
+            }
         }
 
-        match ip_address(address) {
-            Some(IpAddr::V4(address)) => self.guest_at(address).map(Server::Guest).map(known),
-            Some(IpAddr::V6(_)) => None,
-            None => Some(StorageServer {
-                server: self.named_like(address)?,
-                certainty: Certainty::Likely(Clue::DnsName(address.to_owned())),
-            }),
+        if policy.guest_rules().iter().any(|rule| !rule.serves.is_empty()) {
+            let matcher = policy.matcher();
+            for (vmid, _) in self.seen.guests.iter().filter(|(_, guest)| !guest.template) {
+                let rule = self.traits(*vmid).and_then(|traits| matcher.rule(&traits));
+                declared.extend(rule.into_iter().flat_map(|rule| &rule.serves).map(|storage| {
+                    let source = Source::Policy { for_guests: true, for_backups: true };
+                    StorageServer { storage: storage.clone(), server: Server::Guest(*vmid), source }
+                }));
+            }
         }
+        declared
+    }
+
+    fn traits(&self, vmid: Vmid) -> Option<GuestTraits<'a>> {
+        let known_name = || self.ledger.guest(vmid).name.as_deref();
+        Some(GuestTraits::of(vmid, self.seen.guests.get(&vmid)?).or_known_name(known_name))
+    }
+
+    /// Whether the policy has `serves: []` for `server`.
+    fn serves_nothing(&self, server: &Server) -> bool {
+        let Some(policy) = self.policy else { return false };
+        let says_so = |rule: &GuestRule| rule.serves.is_nothing();
+        match server {
+            Server::Host(host) => policy.host(host).is_some_and(|host| host.serves.is_nothing()),
+            Server::Guest(vmid) => {
+                policy.guest_rules().iter().any(says_so)
+                    && self
+                        .traits(*vmid)
+                        .is_some_and(|traits| policy.matcher().rule(&traits).is_some_and(says_so))
+            }
+        }
+    }
+
+    /// The server with this address or name.
+    fn server_at(&self, server: &str) -> Option<(Server, Source)> {
+        let host_at = |address: &str| {
+            let host = self.hosts().find(|host| self.has_address(host, address))?;
+            Some((Server::Host(host.clone()), Source::Address(address.to_owned())))
+        };
+        let at = |address: IpAddr| match address {
+            IpAddr::V4(v4) => host_at(&address.to_string()).or_else(|| self.guest_at(v4)),
+            IpAddr::V6(_) => host_at(&address.to_string()),
+        };
+        let by_name = || {
+            let named = self.named_like(server).filter(|_| ip_address(server).is_none())?;
+            Some((named, Source::SimilarName(server.to_owned())))
+        };
+
+        host_at(server)
+            .or_else(|| self.seen.addresses_of(server).into_iter().find_map(at))
+            .or_else(by_name)
     }
 
     fn hosts(&self) -> impl Iterator<Item = &HostName> {
@@ -214,8 +365,8 @@ impl Cluster<'_> {
             .any(|own| is_same_address(own, address))
     }
 
-    fn guest_at(&self, address: Ipv4Addr) -> Option<Vmid> {
-        let Cluster { seen, ledger } = *self;
+    fn guest_at(&self, address: Ipv4Addr) -> Option<(Server, Source)> {
+        let Cluster { seen, ledger, .. } = *self;
         let last_to_answer = |vmid: Vmid| {
             seen.neighbours.get(&address).or_else(|| ledger.guest(vmid).answered.get(&address))
         };
@@ -228,12 +379,16 @@ impl Cluster<'_> {
                 && !self.has_given_up(vmid, address)
         };
 
-        self.best_guest(has_answered).or_else(|| self.best_guest(has_fixed_address))
+        if let Some(vmid) = self.best_guest(has_answered) {
+            return Some((Server::Guest(vmid), Source::Card(address)));
+        }
+        let vmid = self.best_guest(has_fixed_address)?;
+        Some((Server::Guest(vmid), Source::Address(address.to_string())))
     }
 
     /// Whether a guest is out of service, and something else has taken over its fixed `address`.
     fn has_given_up(&self, vmid: Vmid, address: Ipv4Addr) -> bool {
-        let Cluster { seen, ledger } = *self;
+        let Cluster { seen, ledger, .. } = *self;
         let record = ledger.guest(vmid);
         if Bearer::of(vmid, &seen.guests[&vmid], record, seen).service != Service::Off {
             return false;
@@ -242,7 +397,8 @@ impl Cluster<'_> {
         let is_foreign = |mac: &Mac| !macs_of(seen, ledger, vmid).contains(mac);
         let is_at_address = |storage: &ObservedStorage| {
             let config = seen.storage_configs().and_then(|configs| configs.get(&storage.name));
-            config.and_then(|config| config.server.as_ref()?.parse().ok()) == Some(address)
+            let servers = config.into_iter().flat_map(StorageConfig::servers);
+            servers.flat_map(|server| seen.addresses_of(server)).any(|other| other == address)
         };
         let is_long_stopped =
             record.last_event_at().is_none_or(|at| at + INACTIVE_WITHIN < seen.at.civil);
@@ -281,22 +437,15 @@ impl Cluster<'_> {
 
     /// The server of the iSCSI storages that no other storage and no guest refers to, if they all
     /// have the same one.
-    fn server_of_unused_iscsi(
-        &self,
-        policy: Option<&Policy>,
-        configs: &BTreeMap<String, StorageConfig>,
-        servers: &StorageServers,
-    ) -> Option<StorageServer> {
+    fn server_of_unused_iscsi(&self, servers: &StorageServers) -> Option<(Server, Source)> {
+        let configs = self.seen.storage_configs()?;
         let is_used = |name: &String| {
             let mut guests =
                 self.seen.guests.keys().filter_map(|vmid| self.seen.guest_facts(*vmid));
             configs.values().any(|other| other.base.as_ref() == Some(name))
                 || guests.any(|config| config.storages.contains(name))
         };
-        let server_of = |name: &str| match servers.of(name) {
-            Some(found) => Some(found.server.clone()),
-            None => self.declared_server(policy?, name),
-        };
+        let server_of = |name: &str| servers.of(name).next().map(|found| found.server.clone());
 
         let mut unused = configs
             .iter()
@@ -304,24 +453,9 @@ impl Cluster<'_> {
             .map(|(name, _)| name);
         let first = unused.next()?;
         let server = server_of(first)?;
-        let certainty = Certainty::Likely(Clue::UnusedIscsi(first.clone()));
         unused
             .all(|other| server_of(other).as_ref() == Some(&server))
-            .then_some(StorageServer { server, certainty })
-    }
-
-    fn declared_server(&self, policy: &Policy, storage: &str) -> Option<Server> {
-        if let Some(host) = self.hosts().find(|host| is_declared_by(policy, host, storage)) {
-            return Some(Server::Host(host.clone()));
-        }
-
-        let matcher = policy.matcher();
-        let serves = |vmid: Vmid| {
-            let traits = GuestTraits::of(vmid, &self.seen.guests[&vmid])
-                .or_known_name(|| self.ledger.guest(vmid).name.as_deref());
-            matcher.rule(&traits).is_some_and(|rule| rule.serves.iter().any(|name| name == storage))
-        };
-        self.best_guest(serves).map(Server::Guest)
+            .then(|| (server, Source::UnusedIscsi(first.clone())))
     }
 }
 

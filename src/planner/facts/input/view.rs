@@ -14,7 +14,8 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, Sch
 
 use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
-use super::storage_servers::{StorageServers, is_pbs};
+use super::guest_storages::GuestStorages;
+use super::storage_servers::StorageServers;
 use crate::facts::GuestPhase;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
@@ -48,7 +49,7 @@ pub struct Guest<'a> {
     pub phase: GuestPhase,
     pub rule: Option<&'a GuestRule>,
     pub has_door: bool,
-    /// It serves a storage of type `pbs`, by its rule or because it is the known server.
+    /// It serves a storage of type `pbs`.
     pub is_backup_server: bool,
 }
 
@@ -153,11 +154,6 @@ impl<'a> Guest<'a> {
         used.or(self.memory_bytes).or(self.record.memory_bytes)
     }
 
-    /// The storages that it serves, by its rule.
-    pub fn served_storages(self) -> &'a [String] {
-        self.rule.map_or(&[], |rule| &rule.serves)
-    }
-
     pub fn preemptible(self) -> bool {
         self.rule.is_some_and(|rule| rule.preemptible)
     }
@@ -228,8 +224,7 @@ impl<'a> Facts<'a> {
             let traits = GuestTraits::of(*vmid, observed).or_known_name(|| record.name.as_deref());
             let has_door = seen.doors.values().any(|door| door.guest() == Some(*vmid));
             let rule = matcher.rule(&traits);
-            let is_backup_server = backup_guests.contains(vmid)
-                || rule.is_some_and(|rule| rule.serves.iter().any(|name| is_pbs(seen, name)));
+            let is_backup_server = backup_guests.contains(vmid);
             Guest {
                 rule,
                 has_door,
@@ -245,7 +240,7 @@ impl<'a> Facts<'a> {
             .collect();
 
         let leads = BTreeMap::new();
-        let dependencies = Dependencies::of(policy, seen, ledger);
+        let dependencies = Dependencies::with(policy, seen, ledger, &storage_servers);
         Facts {
             policy,
             seen,
@@ -382,6 +377,11 @@ impl<'a> Facts<'a> {
     pub fn guest(&self, vmid: Vmid) -> Option<Guest<'a>> {
         let index = self.guests.binary_search_by_key(&vmid, |guest| guest.vmid).ok()?;
         Some(self.guests[index])
+    }
+
+    /// The storages that a guest needs, if that is known.
+    pub fn storages_of(&self, guest: Guest<'_>) -> Option<GuestStorages<'a>> {
+        GuestStorages::of(self.seen, self.ledger, guest.vmid)
     }
 
     pub fn memory(&self, guest: Guest<'_>) -> Option<u64> {

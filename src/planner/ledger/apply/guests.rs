@@ -7,8 +7,8 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use crate::ledger::{
-    GuestState, LastGuestEvent, Lease, Ledger, MaintenanceRun, NotMoved, RunOrigin, ScriptRun,
-    StopCause, StopRequest,
+    AttemptKind, GuestState, LastGuestEvent, Lease, Ledger, MaintenanceRun, NotMoved, RunOrigin,
+    ScriptRun, StopCause, StopRequest,
 };
 
 impl Ledger {
@@ -23,6 +23,13 @@ impl Ledger {
         let record = self.guest_mut(guest);
         record.kind = Some(kind);
         let ran_only_for_script = record.script_run == Some(ScriptRun::Unrequested);
+        // A shutdown that only took too long was not ignored.
+        if matches!(
+            stop.what,
+            GuestState::Stopped { how: StopCause::ShutDown | StopCause::ByPolicy, .. }
+        ) {
+            record.failures.remove(&AttemptKind::Stop);
+        }
         record.set_state(stop.at, &stop.host, stop.what);
 
         // These come after `set_state`, which may clear them.
@@ -114,6 +121,7 @@ impl Ledger {
 
     pub(super) fn forget_guest(&mut self, guest: Vmid) {
         self.guests.remove(&guest);
+        self.start_needs.remove(&guest);
 
         let is_for_another = |lease: &Lease| lease.guest != Some(guest);
         for record in self.hosts.values_mut() {

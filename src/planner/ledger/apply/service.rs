@@ -52,12 +52,6 @@ impl Ledger {
     }
 
     pub(super) fn policy_applied(&mut self, commit: &str, record: PolicyRecord) {
-        if self.policy.as_deref() != Some(commit) {
-            for host in self.hosts.values_mut() {
-                host.hooks.left_mounted = false;
-            }
-        }
-
         self.policy = Some(commit.to_owned());
         self.policy_refused = None;
         self.policy_record = Some(record);

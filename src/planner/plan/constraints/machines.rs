@@ -1,29 +1,26 @@
 //! What the plan does differently for machines beside the cluster: what keeps one on, and which
-//! hosts wait for it.
+//! guests wait for it.
 
 use std::time::Duration;
 
 use spot_model::{HostName, Question, Vmid};
 use spot_policy::Inhibitor;
 
-use super::needed::{holds_disks, serves_disks};
 use super::needs::is_running;
+use super::server_search;
 use crate::facts::backups::backup_resume::jobs_of;
+use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
-use crate::facts::storages::served::{may_switch_storages, served, served_by_guest, servers};
+use crate::facts::storages::served::{served, served_by_guest};
 use crate::facts::{Blocked, GuestPhase, PlanResult, blocked};
-use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::{DesiredState, Urgency};
+use crate::reasons::DesiredState;
 
 /// How often the configuration of a guest is read that may need a storage whose server sleeps.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
 /// A configuration that could not be read is asked for again sooner, because that may keep a server
 /// on.
 const FAILED_READ_REPEATED_AFTER: Duration = Duration::from_mins(5);
-/// How often the configurations of running guests are read if any guest serves a storage for disks.
-/// A long interval suffices: until that server is to stop, the result is only shown in the status.
-const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.
 pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
@@ -70,35 +67,10 @@ pub fn why_left_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     may_go_off(ctx, host, &afterwards).err()?.blocked().cloned()
 }
 
-/// A host is woken after the machines that serve its storages, and after the hooks that enable
-/// those, because PVE starts its guests as it boots. It does not wait for a wake or a hook that
-/// fails, nor when the cluster needs its votes.
-pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
-    if desired.reasons.iter().any(|reason| reason.source.urgency() == Urgency::Vital) {
-        return Ok(());
-    }
-
-    let is_awaited = |machine: &&HostName| {
-        let record = ctx.ledger.host(machine);
-        let is_waking =
-            ctx.being_woken.contains(*machine) && record.failure(AttemptKind::Wake).is_none();
-        let runs_hooks =
-            !record.hooks.due.is_empty() && record.hooks.failure.is_none() && !record.is_frozen();
-        is_waking || (runs_hooks && served(ctx, machine).any(|storage| !storage.is_enabled))
-    };
-    let Some(machine) = servers(ctx, host).find(is_awaited) else { return Ok(()) };
-
-    let wake = ctx.ledger.waking(machine);
-    let began = wake.map(|wake| wake.ways.last().map_or(wake.since, |attempt| attempt.since));
-    let settings = ctx.policy.host(machine);
-    let until = began.zip(settings).map(|(began, settings)| began + settings.boot_within);
-    blocked!(MACHINES, "busy/storage", host, machine).until(until).temporary()
-}
-
 /// A storage that `guest` needs, and whose machine is not on or whose hooks disable it. PVE may
 /// still report it as active, or not list it at all.
 pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a str> {
-    let needed = &ctx.seen.guest_facts(guest)?.needed;
+    let needed = ctx.storages_of(ctx.guest(guest)?)?.for_start;
     let is_asleep = |machine: &HostName| {
         ctx.state(machine).is_known_not_to_serve() || ctx.ledger.host(machine).prepares_sleep()
     };
@@ -106,28 +78,25 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
     ctx.policy
         .hosts()
         .keys()
-        .flat_map(|server| served(ctx, server).map(move |storage| (server, storage)))
+        .flat_map(|server| served(ctx, server).into_iter().map(move |storage| (server, storage)))
         .filter(|(server, storage)| {
             !storage.is_enabled || (ctx.seen.is_machine(server) && is_asleep(server))
         })
         .map(|(_, storage)| storage.name.as_str())
-        .find(|name| needed.contains(*name))
+        .find(|name| needed.contains(name))
 }
 
-/// Asks for the configurations of the guests that may need a storage whose server sleeps, or one
-/// that a guest serves.
+/// Asks for the configurations of the guests that may need a storage whose server sleeps.
 pub fn ask(ctx: &PlanContext<'_>) {
-    if ctx.guests().any(|server| serves_disks(ctx, server)) {
-        for guest in ctx.guests().filter(|guest| is_running(ctx, *guest)) {
-            ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
-        }
-    }
+    server_search::ask(ctx);
 
-    let served_by_machines = ctx.seen.machines.keys().flat_map(|machine| {
-        // Without hooks to switch it, a mount keeps its machine on whatever the guests use.
-        let has_hooks = ctx.policy.host(machine).is_some_and(may_switch_storages);
-        served(ctx, machine).filter(move |storage| has_hooks || !storage.is_mounted())
-    });
+    let served_by_machines = ctx
+        .seen
+        .machines
+        .keys()
+        .filter(|machine| ctx.may_sleep(machine))
+        .flat_map(|machine| served(ctx, machine))
+        .filter(|storage| !storage.is_always_needed);
     let served_by_absent_hosts = ctx
         .policy
         .hosts()
@@ -138,7 +107,7 @@ pub fn ask(ctx: &PlanContext<'_>) {
         .guests()
         .filter(|guest| !is_running(ctx, *guest))
         .flat_map(|server| served_by_guest(ctx, server))
-        .filter(|storage| holds_disks(storage.kind.as_deref()));
+        .filter(|storage| !is_pbs(ctx.seen, &storage.name));
     let hosts = served_by_machines
         .chain(served_by_absent_hosts)
         .map(|storage| storage.host)
@@ -158,7 +127,7 @@ pub fn ask(ctx: &PlanContext<'_>) {
                 ctx.ask_every(question, every);
             } else if jobs_of(ctx, guest).next().is_some() {
                 // Its backup reads its disks, although it does not run.
-                ctx.ask_every(question, USERS_READ_EVERY);
+                ctx.ask_every(question, server_search::GUESTS_READ_EVERY);
             }
         }
     }

@@ -1,28 +1,24 @@
 //! Whether a guest may be interrupted: not while anything else depends on it.
 //!
-//! A dependent is a guest that needs it and runs or is about to start, a running guest with a disk
-//! on a storage that it is known to serve, another host that has its declared storage mounted, or a
-//! running backup or restore. A shutdown, a hibernation and a move by restart interrupt a guest; a
-//! live migration does not.
+//! A dependent is a guest that needs it and runs or is about to start, another host that has mounted
+//! its share without PVE, or a running backup or restore. A shutdown, a hibernation and a move by
+//! restart interrupt a guest; a live migration does not.
 
 use std::collections::BTreeSet;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 
 use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::{HostName, ObservedTask, Question, TaskKind, Vmid};
 
-use super::inhibit::answers::has_pending_hook;
 use super::inhibit::backups::covers_guests_of;
-use super::inhibit::served::{
-    judge_other_mounts, storage_user, storages_are_read, undeclared_user,
-};
+use super::inhibit::served::{hosts_that_need_mount, storage_user, storages_are_read};
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
-use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
-use crate::facts::storages::served::{is_mounted, served_by_guest};
-use crate::facts::storages::undeclared::UndeclaredDiskStorages;
+use crate::facts::input::storage_servers::is_pbs;
+use crate::facts::priority::outage;
+use crate::facts::storages::served::hosts_that_mount;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;
@@ -42,10 +38,7 @@ pub enum Interruption {
 #[derive(Clone, Copy)]
 pub enum Dependent<'a> {
     Guest(Guest<'a>),
-    /// A guest with a disk on a storage that no `serves` declares. It is waited for, but never
-    /// stopped for that, because nothing would keep it from being started again at once.
-    DiskUser(Guest<'a>),
-    /// A host that has its storage mounted.
+    /// A host that has mounted its share without PVE.
     Host(&'a HostName),
 }
 
@@ -60,22 +53,25 @@ pub fn is_unneeded(
     let mut users = active_users(ctx, guest.vmid).peekable();
     // Among guests that need each other in a circle, none can stop before the others.
     let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
-    no_circle_through_disks(ctx, guest, interruption)?;
     if let Some(user) = users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
         // Called only to read the configuration of `user` again now and then: if its disks move to
         // another storage, it may no longer need `guest`.
-        let _ = disk_user(ctx, guest, std::iter::once(user));
+        let _ = disk_user(ctx, guest, &[user]);
         return needed_by(ctx, guest, user, interruption);
     }
 
-    no_undeclared_user(ctx, guest, interruption, goes_first)?;
+    is_known_whether_it_serves(ctx, guest, interruption)?;
     no_backup_or_restore(ctx, guest, interruption)?;
     is_unmounted(ctx, guest, interruption, goes_first)?;
 
+    if !serves_disks(ctx, guest) {
+        return Ok(());
+    }
+
     // This comes last, because it waits for the configurations of all other running guests.
     let known_users: BTreeSet<_> = ctx.dependencies.users_of(guest.vmid).collect();
-    let others = ctx.guests().filter(|other| !known_users.contains(&other.vmid));
-    disk_user(ctx, guest, others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
+    let others: Vec<_> = ctx.guests().filter(|other| !known_users.contains(&other.vmid)).collect();
+    disk_user(ctx, guest, &others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
 }
 
 /// The `goes_first` for [`is_unneeded`] under which every dependent counts.
@@ -89,17 +85,7 @@ fn needed_by(
     user: Guest<'_>,
     interruption: Interruption,
 ) -> PlanResult {
-    waits_for(ctx, guest, user, interruption, phrase!(CAUSES, "needed/guest", user = user.vmid))
-}
-
-/// `why` says what `user` needs `guest` for.
-fn waits_for(
-    ctx: &PlanContext<'_>,
-    guest: Guest<'_>,
-    user: Guest<'_>,
-    interruption: Interruption,
-    why: String,
-) -> PlanResult {
+    let why = why_needed(ctx, guest, user.vmid);
     let blocked = still_needed(guest, interruption, why).remedy(phrase!(
         CAUSES,
         "remedy/user",
@@ -116,33 +102,15 @@ fn waits_for(
     }
 }
 
-/// Blocks while a guest that does not go first has a disk on a storage that `server` is known to
-/// serve, although its rule does not say so.
-fn no_undeclared_user(
-    ctx: &PlanContext<'_>,
-    server: Guest<'_>,
-    interruption: Interruption,
-    goes_first: &dyn Fn(Dependent<'_>) -> bool,
-) -> PlanResult {
-    is_known_whether_it_serves(ctx, server, interruption)?;
-    let storages = UndeclaredDiskStorages::of_guest(ctx, server);
-    let blocked_by = |(user, storage): (Guest<'_>, &String)| {
-        let why = phrase!(CAUSES, "needed/disk", storage, user = user.vmid);
-        waits_for(ctx, server, user, interruption, why)
-    };
-
-    let known = disk_users(ctx, server);
-    if let Some(found) = known.iter().find(|(user, _)| !goes_first(Dependent::DiskUser(*user))) {
-        // Called only to read its configuration again now and then, because its disk may move.
-        let _ = undeclared_user(ctx, &server.host, &storages, std::iter::once(found.0));
-        return blocked_by(*found);
+/// What `user` needs `server` for, as the rest of a sentence about `server`.
+pub fn why_needed(ctx: &PlanContext<'_>, server: Guest<'_>, user: Vmid) -> String {
+    let used = ctx.guest(user).and_then(|user| ctx.storages_of(user));
+    let mut served = ctx.storage_servers.in_guest(server.vmid);
+    match served.find(|name| used.as_ref().is_some_and(|used| used.in_use.contains(name.as_str())))
+    {
+        Some(storage) => phrase!(CAUSES, "needed/disk", storage, user),
+        None => phrase!(CAUSES, "needed/guest", user),
     }
-
-    // A disk may have been added since the configuration of another guest was read.
-    let others = ctx.guests().filter(|other| {
-        other.vmid != server.vmid && known.iter().all(|(user, _)| user.vmid != other.vmid)
-    });
-    undeclared_user(ctx, &server.host, &storages, others)?.map_or(Ok(()), blocked_by)
 }
 
 /// Waits for the storages of PVE, and for the network cards of `guest` if it may be a server that
@@ -162,63 +130,14 @@ fn is_known_whether_it_serves(
 
     let has_open_address =
         ctx.seen.storage_configs().into_iter().flatten().any(|(name, config)| {
-            config.server.as_ref().is_some_and(|server| server.parse::<Ipv4Addr>().is_ok())
-                && ctx.storage_servers.of(name).is_none()
+            config.servers().any(|server| ctx.seen.addresses_of(server).iter().any(IpAddr::is_ipv4))
+                && !ctx.storage_servers.has_server(name)
         });
     if has_open_address && !ctx.seen.answers.contains_key(&Question::Guest(guest.vmid)) {
         ctx.ask_for_configuration(guest.vmid);
         return Err(Blocker::AwaitingData);
     }
     Ok(())
-}
-
-/// Blocks if a guest with a disk on the undeclared storage of `server` is itself needed by `server`,
-/// or by a guest that needs it in turn. Each would wait for the other in a drain that has begun.
-fn no_circle_through_disks(
-    ctx: &PlanContext<'_>,
-    server: Guest<'_>,
-    interruption: Interruption,
-) -> PlanResult {
-    let in_circle = |(user, _): &(Guest<'_>, &String)| {
-        let mut visited = BTreeSet::new();
-        let mut pending = vec![*user];
-        while let Some(next) = pending.pop() {
-            pending.extend(dependents(ctx, next).filter(|other| visited.insert(other.vmid)));
-        }
-        visited.contains(&server.vmid)
-    };
-    let Some((user, storage)) = disk_users(ctx, server).into_iter().find(in_circle) else {
-        return Ok(());
-    };
-
-    let why = phrase!(CAUSES, "needed/disk", storage, user = user.vmid);
-    let blocked = still_needed(server, interruption, format!("{why}, and also needs that guest"))
-        .remedy(format!("move the disks of guest {} to another storage", user.vmid));
-    if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.lasting() }
-}
-
-/// The running guests that are known to have a disk on an undeclared storage of `server`, each with
-/// that storage.
-pub fn disk_users<'a, 'c>(
-    ctx: &'c PlanContext<'a>,
-    server: Guest<'_>,
-) -> Vec<(Guest<'a>, &'c String)> {
-    let storages = UndeclaredDiskStorages::of_guest(ctx, server);
-    if storages.is_empty() {
-        return Vec::new();
-    }
-
-    ctx.guests()
-        .filter(|user| user.vmid != server.vmid)
-        .filter_map(|user| Some((user, storages.used_by(ctx, user)?)))
-        .filter(|(user, _)| may_be_running(ctx, *user))
-        .collect()
-}
-
-/// The [`active_users`] and the [`disk_users`] of a guest.
-pub fn dependents<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> impl Iterator<Item = Guest<'a>> {
-    let with_disks = disk_users(ctx, guest).into_iter().map(|(user, _)| user);
-    active_users(ctx, guest.vmid).chain(with_disks)
 }
 
 /// The guests that need this one, and run or are about to.
@@ -238,25 +157,24 @@ pub fn is_being_stopped(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
 fn disk_user<'a>(
     ctx: &PlanContext<'_>,
     server: Guest<'_>,
-    others: impl Iterator<Item = Guest<'a>>,
+    others: &[Guest<'a>],
 ) -> PlanResult<Option<Guest<'a>>> {
-    if !serves_disks(ctx, server) {
-        return Ok(None);
+    for storage in ctx.storage_servers.in_guest(server.vmid) {
+        let others = others.iter().copied().filter(|other| other.vmid != server.vmid);
+        if let Some(user) = storage_user(ctx, &server.host, others, storage)? {
+            return Ok(Some(user));
+        }
     }
-    let others = others.filter(|other| other.vmid != server.vmid);
-    storage_user(ctx, &server.host, others, |config| {
-        server.served_storages().iter().any(|name| config.needed.contains(name))
-    })
+    Ok(None)
 }
 
-/// Whether other guests may have disks on a storage that this one serves.
+/// Whether other guests may have disks on a storage that this one serves. A backup server holds
+/// none.
 pub fn serves_disks(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
-    served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref()))
-}
-
-/// A backup server holds no disks of guests.
-pub fn holds_disks(storage_kind: Option<&str>) -> bool {
-    storage_kind != Some("pbs")
+    let is_listed = |name: &String| ctx.seen.storages.iter().any(|listed| listed.name == *name);
+    let is_mount = |name: &String| hosts_that_mount(ctx, name).next().is_some();
+    let mut served = ctx.storage_servers.in_guest(server.vmid);
+    served.any(|name| !is_pbs(ctx.seen, name) && (is_listed(name) || is_mount(name)))
 }
 
 /// Whether a user on another host than `host` is expected to stop soon, because that host has no
@@ -271,9 +189,9 @@ fn no_backup_or_restore(
     server: Guest<'_>,
     interruption: Interruption,
 ) -> PlanResult {
-    let served = server.served_storages();
+    let served: Vec<_> = ctx.storage_servers.in_guest(server.vmid).collect();
     let backup = ctx.ledger.backups.running.values().find_map(|backup| {
-        let storage = served.iter().find(|name| backup.storages.contains(*name))?;
+        let storage = served.iter().find(|name| backup.storages.contains(**name))?;
         Some((storage, &backup.host))
     });
 
@@ -344,59 +262,28 @@ fn is_unmounted(
     interruption: Interruption,
     goes_first: &dyn Fn(Dependent<'_>) -> bool,
 ) -> PlanResult {
-    let host = &server.host;
-    // A hook before the sleep may disable the storage, so that is judged after it.
-    let is_sleep = interruption == Interruption::Drain && !ctx.drained_by_command(host);
-    if !serves_other_hosts(ctx, server) || (is_sleep && has_pending_hook(ctx, host)) {
+    if outage::affecting(ctx, &server.host, Some(server)).is_some() {
         return Ok(());
     }
 
-    server.served_storages().iter().try_for_each(|storage| {
-        judge_other_mounts(ctx, host, storage, |by, kind| {
-            if goes_first(Dependent::Host(by)) {
-                return Ok(());
-            }
-            let NeedWording { why, remedy } = mounted_by(ctx, server, storage, by, kind);
-            let blocked = still_needed(server, interruption, why).remedy(remedy);
-            if interruption == Interruption::Restart {
-                blocked.intrinsic()
-            } else {
-                blocked.lasting()
-            }
-        })
-    })
+    let mounts = mounts_in_use(ctx, server);
+    let Some((storage, by)) = mounts.iter().find(|(_, by)| !goes_first(Dependent::Host(by))) else {
+        return Ok(());
+    };
+    let blocked = still_needed(server, interruption, phrase!(CAUSES, "needed/mount", storage, by))
+        .remedy(phrase!(CAUSES, "remedy/mount", storage, by));
+    if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.lasting() }
 }
 
-/// Why a guest is still needed, in words for the owner.
-pub struct NeedWording {
-    /// Continues a sentence about the guest: `serves storage nas, which …`.
-    pub why: String,
-    pub remedy: String,
-}
-
-/// Says that the host `by` has mounted a storage of `server`.
-pub fn mounted_by(
-    ctx: &PlanContext<'_>,
+/// The shares of `server` that other hosts need now, each with such a host.
+pub fn mounts_in_use<'c>(
+    ctx: &'c PlanContext<'_>,
     server: Guest<'_>,
-    storage: &str,
-    by: &HostName,
-    kind: &str,
-) -> NeedWording {
-    let remedy = step_before_unmount(ctx, storage, by).unwrap_or_else(|| {
-        let command = restrict_to_users(ctx, storage, server);
-        phrase!(CAUSES, "remedy/restrict_storage", by, command, storage)
-    });
-    NeedWording {
-        why: format!("serves storage {storage}, which {by} has mounted ({kind})"),
-        remedy,
-    }
-}
-
-/// Whether a guest serves a network file system that another host, which is on, lists.
-pub fn serves_other_hosts(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
-    served_by_guest(ctx, server).any(|storage| {
-        is_mounted(storage) && storage.host != server.host && ctx.seen.is_member(&storage.host)
-    })
+) -> Vec<(&'c String, &'c HostName)> {
+    let with_hosts = |storage: &'c String| {
+        hosts_that_need_mount(ctx, &server.host, storage).into_iter().map(move |by| (storage, by))
+    };
+    ctx.storage_servers.in_guest(server.vmid).flat_map(with_hosts).collect()
 }
 
 /// `why` continues a sentence about the guest: `is needed by guest 141`.

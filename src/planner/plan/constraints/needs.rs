@@ -23,9 +23,9 @@ use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 
 /// The owner is told of a needed guest that is not ready this long after its start.
-const READY_TIMEOUT: Duration = Duration::from_mins(10);
+pub const READY_TIMEOUT: Duration = Duration::from_mins(10);
 /// Until that timeout, the readiness of the needed guest is checked this often.
-const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
+pub const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
 /// A configuration that could not be read is asked for again after this time.
 const CONFIGURATION_RETRIED_AFTER: Duration = Duration::from_secs(15);
 

@@ -39,7 +39,6 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
 
     is_unneeded(ctx, guest, Interruption::Shutdown, &|dependent| match dependent {
         Dependent::Guest(user) => stops_anyway(ctx, user),
-        Dependent::DiskUser(user) => stops_by_itself(ctx, user),
         Dependent::Host(_) => false,
     })
 }
@@ -50,7 +49,7 @@ pub fn stops_anyway(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 }
 
 /// Whether a guest is being stopped, or a policy wants it down now.
-pub fn stops_by_itself(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+fn stops_by_itself(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_due = timed::why_down(ctx, guest).is_some() && guest.status.can_shut_down();
     is_being_stopped(ctx, guest.vmid)
         || (is_due && !ctx.left_alone(&guest.host) && may_shut_down(ctx, guest).is_ok())

@@ -14,6 +14,11 @@ use spot_model::{HostName, Vmid};
 use super::stopping::shutdown;
 use super::{preempt, start};
 use crate::facts::leases::for_guest;
+use crate::facts::priority::order::Wish;
+use crate::facts::priority::outage;
+use crate::facts::priority::pause::pause_against;
+use crate::facts::storages::boot_order::is_started_by_boot;
+use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Guest, blocked};
 use crate::plan::constraints::needed::{
@@ -32,7 +37,7 @@ use crate::reasons::{Reason, ReasonSource, storage};
 pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
     let users: Vec<_> =
         draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
-    let mut reasons = Vec::new();
+    let mut reasons = start_for_mounts(draft);
     for user in &users {
         let ctx = &draft.context();
         if !is_active(ctx, *user) {
@@ -55,6 +60,38 @@ pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
 
     add_reasons(draft, reasons);
     report(&draft.context(), &users)
+}
+
+/// Notes the guests that are started because another host mounts their shares without PVE, and
+/// returns the reasons of their hosts.
+fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
+    let ctx = &draft.context();
+    let mut reasons = Vec::new();
+    let mut servers = Vec::new();
+    for server in ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid)) {
+        let host = &server.host;
+        let may_start = !is_running(ctx, server)
+            && server.record.should_run()
+            && timed::why_stopped_by_signal(ctx, server).is_none()
+            && !ctx.left_alone(host)
+            && !ctx.drained_by_command(host)
+            && outage::against_use(ctx, host, Some(server)).is_none();
+        if !may_start {
+            continue;
+        }
+
+        for (storage, user) in mounts_of_guest(ctx, server) {
+            let Some(since) = storage::wanted_since(ctx, user, ctx.reasons(user)) else { continue };
+            if pause_against(ctx, host, Wish::demand(since)).is_none() {
+                let text = coded!(REASONS, "storage", user, storage);
+                reasons.push((host.clone(), Reason::new(ReasonSource::NeededGuest, text, since)));
+                servers.push(server.vmid);
+            }
+        }
+    }
+
+    draft.needs.to_start.extend(servers);
+    reasons
 }
 
 /// Whether a guest runs and goes on running, or is to be started.
@@ -84,9 +121,11 @@ fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     if is_batch_work(ctx, user) {
         return preempt::pending_start(ctx, user).is_some();
     }
+    let is_started_by_pve = ctx.wanted(host) && is_started_by_boot(ctx, user);
     if ctx.open_to_guests(host) {
-        return start::pending_start(ctx, user)
-            .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
+        return is_started_by_pve
+            || start::pending_start(ctx, user)
+                .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
     }
 
     if ctx.left_alone(host) || ctx.drained_by_command(host) {
@@ -94,7 +133,7 @@ fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     }
     let comes_up =
         ctx.seen.is_member(host) || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok();
-    comes_up && start::is_due_with_host(ctx, user)
+    comes_up && (start::is_due_with_host(ctx, user) || is_started_by_pve)
 }
 
 /// The guests that `user` needs, itself or through others, which do not run and may be started.

@@ -522,14 +522,14 @@ fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// An unavailable storage on `host` that the guest needs: a start without it would only fail.
 fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) -> Option<&'a str> {
-    let facts = ctx.seen.guest_facts(vmid)?;
+    let needed = ctx.storages_of(ctx.guest(vmid)?)?.for_start;
     ctx.seen
         .storages
         .iter()
         .filter(|storage| storage.host == *host)
         .filter(|storage| !ctx.seen.is_active(storage))
         .map(|storage| storage.name.as_str())
-        .find(|name| facts.needed.contains(*name))
+        .find(|name| needed.contains(name))
 }
 
 /// The block of a guest whose storage is inactive. It names the storage's server if that is not on.
@@ -537,7 +537,7 @@ fn waits_for_storage(ctx: &PlanContext<'_>, guest: Guest<'_>, name: &str) -> Blo
     let target = &guest.host;
     let absent_server = ctx.policy.hosts().keys().find(|server| {
         ctx.state(server).is_known_not_to_serve()
-            && served(ctx, server).any(|storage| storage.name == name)
+            && served(ctx, server).iter().any(|storage| storage.name == name)
     });
 
     let Some(server) = absent_server else {

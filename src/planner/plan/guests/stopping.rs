@@ -1,8 +1,11 @@
 //! How guests that cannot migrate are stopped: in what order, and how long each may take.
 //!
-//! They stop in PVE's reverse start order, and a needed guest after those that need it. No guest
-//! is stopped by force. A guest that ignored its last shutdown request is asked first: if it does
-//! so again, the others have not been stopped for nothing.
+//! They stop in PVE's reverse start order, and a needed guest after those that need it. Where
+//! neither separates them, those that use a network storage stop first, because its server may be a
+//! guest that `spot` cannot identify.
+//!
+//! No guest is stopped by force. A guest that ignored its last shutdown request is asked first: if it
+//! does so again, the others have not been stopped for nothing.
 //!
 //! Whether a guest is shut down, is hibernated or keeps its host on is decided in
 //! `plan/placement/evacuation/otherwise.rs`. The tests of `evacuation` are the table of that rule.
@@ -12,7 +15,8 @@ use std::collections::BTreeSet;
 use spot_model::Vmid;
 use spot_model::request::{Migration, Request};
 
-use crate::facts::storages::undeclared;
+use crate::facts::input::storage_servers::is_on_network;
+use crate::facts::storages::served::hosts_that_mount;
 use crate::facts::{Blocker, Guest};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::needed::Interruption;
@@ -28,7 +32,7 @@ const LONGEST_STOP_SECONDS: u32 = 1500;
 
 /// Which of the guests that are to stop are asked to do so now.
 pub struct StopOrder {
-    /// The guests that wait until those that need them have stopped.
+    /// The guests that wait until those that need them, or may, have stopped.
     waiting: BTreeSet<Vmid>,
     next: NextToStop,
 }
@@ -55,9 +59,10 @@ impl StopOrder {
 
         if let Some(guest) = stopping
             .iter()
-            .filter(|guest| !order.waiting.contains(&guest.vmid))
-            .find(|guest| has_failed_to_stop(**guest))
+            .filter(|guest| has_failed_to_stop(**guest))
+            .find(|guest| !waits_for_dependents(ctx, **guest, Interruption::Drain))
         {
+            order.waiting.remove(&guest.vmid);
             order.next = NextToStop::Unresponsive(guest.vmid);
         }
         order
@@ -86,7 +91,17 @@ impl StopOrder {
             let users = not_waiting.filter(|vmid| needs_others(ctx, *vmid));
             NextToStop::UsersFirst(highest_order(ctx, users))
         };
-        StopOrder { waiting, next }
+
+        let mut order = StopOrder { waiting, next };
+        let (users, others): (Vec<Guest<'_>>, Vec<Guest<'_>>) = guests
+            .iter()
+            .filter(|guest| order.includes(ctx, guest.vmid))
+            .partition(|guest| uses_network_storage(ctx, **guest));
+        if !users.is_empty() {
+            let not_begun = others.iter().filter(|guest| !ctx.ledger.has_request_for(guest.vmid));
+            order.waiting.extend(not_begun.map(|guest| guest.vmid));
+        }
+        order
     }
 
     pub fn includes(&self, ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
@@ -110,7 +125,16 @@ fn highest_order(ctx: &PlanContext<'_>, guests: impl Iterator<Item = Vmid>) -> u
 fn needs_others(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     ctx.dependencies.needs_of(vmid).next().is_some()
         || ctx.dependencies.unknown_needs().contains_key(&vmid)
-        || ctx.guest(vmid).is_some_and(|guest| undeclared::has_disk_in_guest(ctx, guest))
+        || ctx
+            .dependencies
+            .servers()
+            .any(|(_, server)| ctx.dependencies.users_of(server).any(|user| user == vmid))
+}
+
+fn uses_network_storage(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let mut storages = ctx.storages_of(guest).into_iter().flat_map(|storages| storages.in_use);
+    storages
+        .any(|name| is_on_network(ctx.seen, name) || hosts_that_mount(ctx, name).next().is_some())
 }
 
 fn has_failed_to_stop(guest: Guest<'_>) -> bool {

@@ -20,12 +20,13 @@ use spot_policy::{HostSettings, WakeAhead};
 use super::wake::end_of_min_off;
 use crate::facts::backups::backup_needs;
 use crate::facts::guests::obstacle::may_restart;
+use crate::facts::input::storage_servers::{Server, host_of};
 use crate::facts::leases::requests;
 use crate::facts::power_cycle::hook_time;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
-use crate::facts::storages::served::servers;
+use crate::facts::storages::boot_order::awaited_by;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, ExpectedWake, HookRecord, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
@@ -48,6 +49,8 @@ const LOOKAHEAD: Duration = Duration::from_secs(12 * 3600);
 const LONGEST_LEAD: Duration = Duration::from_secs(4 * 3600);
 /// Time to start the guests that `spot` stopped there.
 const GUEST_START_TIME: Duration = Duration::from_secs(20);
+/// Time for a guest that serves others to boot, unless its startup delay in PVE is longer.
+const SERVER_BOOT_TIME: Duration = Duration::from_mins(2);
 /// Time for a container to stop and start when it migrates by a restart.
 const CONTAINER_RESTART_TIME: Duration = Duration::from_secs(30);
 
@@ -130,7 +133,7 @@ fn lead(
     lead.max(fixed_lead.unwrap_or_default())
 }
 
-/// The expected boot time of the machines that are woken before `host`, for its storages.
+/// The expected boot time of the servers that are woken before `host`.
 fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
     let boot_time_of = |machine: &HostName| {
         let settings = facts.policy.host(machine).filter(|settings| settings.tier != Tier::Low)?;
@@ -142,9 +145,19 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
         let unmeasured =
             UNMEASURED_BOOT_TIME + hook_time(facts.policy, machine, &HookRecord::default());
         let at_least = if has_just_booted { unmeasured } else { Duration::ZERO };
-        Some(boot_and_hooks(facts, machine, settings).max(at_least))
+        let own = boot_and_hooks(facts, machine, settings).max(at_least);
+        Some(storage_boot_time(facts, machine) + own)
     };
-    servers(facts, host).filter_map(boot_time_of).max().unwrap_or_default()
+
+    let time_until_ready = |server: &Server| {
+        let boot = host_of(facts.seen, server).and_then(boot_time_of);
+        let Server::Guest(vmid) = server else { return boot };
+        let guest = facts.guest(*vmid).filter(|guest| boot.is_some() || guest.has_schedule())?;
+
+        let delay = guest.facts(facts.seen).and_then(|config| config.startup_seconds).unwrap_or(0);
+        Some(boot.unwrap_or_default() + Duration::from_secs(delay.into()).max(SERVER_BOOT_TIME))
+    };
+    awaited_by(facts, host).iter().filter_map(time_until_ready).max().unwrap_or_default()
 }
 
 /// The expected time from the wake of a host until it can be used. Its hooks may have to unlock or

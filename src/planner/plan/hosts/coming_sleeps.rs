@@ -21,7 +21,7 @@ use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::tasks::has_only_brief_tasks;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
-use crate::plan::constraints::needed::{Dependent, Interruption, dependents, is_unneeded};
+use crate::plan::constraints::needed::{Dependent, Interruption, active_users, is_unneeded};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::awaited_guests;
@@ -207,12 +207,11 @@ fn no_guest_is_needed_elsewhere(
     };
     let goes_first = |dependent: Dependent<'_>| match dependent {
         Dependent::Guest(user) => stops_in_time(user) || user.preemptible(),
-        Dependent::DiskUser(user) => stops_in_time(user),
         Dependent::Host(_) => true,
     };
 
     ctx.running_on(host)
-        .filter(|guest| dependents(ctx, *guest).any(|user| !stops_in_time(user)))
+        .filter(|guest| active_users(ctx, guest.vmid).any(|user| !stops_in_time(user)))
         .filter(|guest| guest.kind == GuestKind::Ct || cannot_migrate(ctx, *guest))
         .try_for_each(|guest| is_unneeded(ctx, guest, Interruption::Drain, &goes_first))
 }

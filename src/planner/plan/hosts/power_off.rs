@@ -30,17 +30,15 @@ use crate::facts::hosts::wake_card;
 use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::kept_off;
-use crate::facts::storages::served::{ServedStorage, served};
-use crate::facts::storages::undeclared::UndeclaredDiskStorages;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, StopCause, Wants};
-use crate::plan::constraints::inhibit::answers::{ALL_CLEAR_VALID_FOR, has_pending_hook};
+use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
-use crate::plan::constraints::needed::{dependents, serves_other_hosts};
+use crate::plan::constraints::needed::{active_users, mounts_in_use};
 use crate::plan::constraints::out_of_reach::may_be_running;
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::constraints::votes::votes_suffice;
-use crate::plan::constraints::{machines, wakeable};
+use crate::plan::constraints::{machines, server_search, wakeable};
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::guests::drain::drain;
 use crate::plan::guests::undo::guest_that_may_return;
@@ -202,18 +200,19 @@ fn try_joint_sleep(
     Some(able)
 }
 
-/// Whether a guest or an undeclared storage of `host` may be needed on another one of `hosts`.
+/// Whether a guest or a storage of `host` may be needed on another one of `hosts`.
 fn is_needed_by_others(ctx: &PlanContext<'_>, host: &HostName, hosts: &BTreeSet<HostName>) -> bool {
     let is_on_another = |user: Guest<'_>| user.host != *host && hosts.contains(&user.host);
-    let has_needed_guest = ctx
-        .running_on(host)
-        .any(|guest| serves_other_hosts(ctx, guest) || dependents(ctx, guest).any(is_on_another));
+    let has_needed_guest = ctx.running_on(host).any(|guest| {
+        !mounts_in_use(ctx, guest).is_empty() || active_users(ctx, guest.vmid).any(is_on_another)
+    });
 
-    let storages = UndeclaredDiskStorages::of_host(ctx, host);
-    let has_disk =
-        |user: Guest<'_>| storages.used_by(ctx, user).is_some() && may_be_running(ctx, user);
-    has_needed_guest
-        || (!storages.is_empty() && ctx.guests().any(|user| is_on_another(user) && has_disk(user)))
+    let is_used = |storage: &str| {
+        let mut users =
+            ctx.guests().filter(|user| is_on_another(*user) && may_be_running(ctx, *user));
+        users.any(|user| ctx.storages_of(user).is_some_and(|used| used.in_use.contains(storage)))
+    };
+    has_needed_guest || ctx.storage_servers.on_host(host).any(|found| is_used(&found.storage))
 }
 
 /// What a host without a reason to be on does in this turn.
@@ -257,8 +256,8 @@ fn next_step(
     let mut reservations_with_drain = reservations.clone();
     let drain = drain(ctx, &mut reservations_with_drain, host);
     if drain.requests.is_none() && !drain.objections.is_empty() {
-        let guest_stays = ctx.drained_by_command(host)
-            || (drain.objections.iter().any(Blocker::is_lasting) && !hooks_left_mount(ctx, host));
+        let guest_stays =
+            ctx.drained_by_command(host) || drain.objections.iter().any(Blocker::is_lasting);
         let step = if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits };
         return (StageOutput::objections(&drain.objections), step);
     }
@@ -266,6 +265,7 @@ fn next_step(
     let phase = if ctx.runs_no_guest(host) { DrainPhase::Finished } else { DrainPhase::Pending };
     let mut inhibitors = inhibitors(ctx, host, settings, phase);
     inhibitors.extend(starts_have_ended(ctx, host).err());
+    inhibitors.extend(server_search::is_up_to_date(ctx, host).err());
     inhibitors.extend(hook_scripts_have_ended(ctx, host, phase).err());
     inhibitors.extend(backup_jobs_are_read(ctx, host).err());
     if !inhibitors.is_empty() {
@@ -284,14 +284,6 @@ fn next_step(
         StageOutput::moving(Move::PowerOff(host.clone()), because, vec![request])
     };
     (output, PowerOffStep::Goes)
-}
-
-/// Whether the `before_off` hooks of `host` have run, and a share of one of its guests is still
-/// mounted elsewhere. Giving the sleep up at once would only run the hooks again. So it waits until
-/// it is declined, as it does for a share of the host itself.
-fn hooks_left_mount(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    ctx.ledger.host(host).prepares_sleep()
-        && ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
 }
 
 fn step_during_hook(host: &HostName, run: &HookRun) -> (StageOutput, PowerOffStep) {
@@ -526,14 +518,10 @@ fn pause_after_failure(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     })
 }
 
-/// A host that is woken for backups sleeps only if the backup jobs were just read. So does a
-/// machine whose hooks may disable a storage, because a new job may use that. While the jobs are
-/// being read nothing is reported, because that would call off a drain.
+/// A host that is woken for backups sleeps only if the backup jobs were just read. While the jobs
+/// are being read nothing is reported, because that would call off a drain.
 fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let may_disable_storage = ctx.seen.is_machine(host)
-        && has_pending_hook(ctx, host)
-        && served(ctx, host).any(ServedStorage::is_mounted);
-    if ctx.policy.backups(host).next().is_none() && !may_disable_storage {
+    if ctx.policy.backups(host).next().is_none() {
         return Ok(());
     }
 

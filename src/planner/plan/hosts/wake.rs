@@ -22,9 +22,10 @@ use crate::facts::hosts::ways::{TEST_WAKE_TIMEOUT, usable};
 use crate::facts::hosts::{readiness, sender};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
+use crate::facts::storages::boot_order::hosts_before;
 use crate::facts::{Facts, PlanResult, blocked};
 use crate::ledger::{AttemptKind, Failure, LeaveCause};
-use crate::plan::constraints::machines::storage_first;
+use crate::plan::constraints::servers_first::servers_first;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::reason::wake_blocks;
@@ -44,9 +45,13 @@ pub struct WakeOutput {
 pub fn wake(draft: &mut PlanDraft<'_>) -> WakeOutput {
     let mut wakes = WakeOutput::default();
 
-    // Machines come first, because hosts wait for them.
+    // Servers come first, because hosts wait for them.
     let mut hosts: Vec<_> = draft.policy.hosts().iter().collect();
-    hosts.sort_by_key(|(host, _)| !draft.seen.is_machine(host));
+    hosts.sort_by_cached_key(|(host, _)| {
+        let mut before = hosts_before(draft, host);
+        before.remove(*host);
+        (!draft.seen.is_machine(host), before.len())
+    });
 
     for (host, settings) in hosts {
         let ctx = &draft.context();
@@ -81,7 +86,7 @@ fn is_being_woken(
     desired: &DesiredState,
     planned: &StageOutput,
 ) -> bool {
-    let waits_for_storage = storage_first(ctx, host, desired)
+    let waits_for_storage = servers_first(ctx, host, desired)
         .is_err_and(|blocker| planned.blocked.first() == blocker.blocked());
     let is_machine_shutting_down = ctx.seen.is_machine(host)
         && matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
@@ -335,7 +340,7 @@ fn may_wake(
     // A lost host is woken at once, and may have lost its power together with its storage.
     let already_waking = ctx.ledger.waking(host).is_some();
     if !already_waking || record.off.is_some_and(|off| off.is_unwanted()) {
-        storage_first(ctx, host, desired)?;
+        servers_first(ctx, host, desired)?;
     }
     if already_waking {
         return Ok(());

@@ -43,11 +43,11 @@ use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::migratable::{
     may_ever_go, may_go, migratable, never_goes, why_configuration_unknown,
 };
-use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
+use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded};
 use crate::plan::constraints::rules::{
     backoff, failed_stop, fallback_hosts, guest_waits_block, unlocked,
 };
-use crate::plan::constraints::shutdown::{stops_anyway, stops_by_itself};
+use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
 
@@ -273,12 +273,7 @@ fn stops_first(
     };
     match dependent {
         Dependent::Guest(user) => stops_with_its_host(user) || stops_anyway(ctx, user),
-        Dependent::DiskUser(user) => stops_with_its_host(user) || stops_by_itself(ctx, user),
-        // Two hosts that have each other's storages mounted would wait for each other.
-        Dependent::Host(host) => {
-            ctx.needs.sleeping_together.contains(host)
-                && !ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
-        }
+        Dependent::Host(host) => ctx.needs.sleeping_together.contains(host),
     }
 }
 

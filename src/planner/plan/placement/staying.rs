@@ -10,12 +10,10 @@ use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
-use crate::facts::input::dependencies::are_declared;
-use crate::facts::storages::served::{is_mounted, may_disable_storages, served_by_guest};
-use crate::facts::storages::undeclared;
+use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::plan::constraints::migratable::may_ever_go;
-use crate::plan::constraints::needed::{NeedWording, disk_users, mounted_by, serves_disks};
+use crate::plan::constraints::needed::{serves_disks, why_needed};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 
@@ -47,11 +45,10 @@ pub fn stuck_after_its_start<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Opti
     })
 }
 
-/// Whether a running guest needs room on some host for good. An undeclared storage does not count,
-/// because the pool would wake a host for its server.
+/// Whether a running guest needs room on some host for good.
 pub fn must_run(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.needs_room()
-        && (!may_stop(ctx, guest) || declared_need(ctx, guest, &only_always_on).is_some())
+        && (!may_stop(ctx, guest) || lasting_need(ctx, guest, &only_always_on).is_some())
 }
 
 /// A guest that keeps `host` on, or has it woken, because it is needed for good and cannot leave
@@ -61,7 +58,7 @@ pub fn kept_for_others<'a>(
     host: &HostName,
     stays_on: StaysOn<'_>,
 ) -> Option<Guest<'a>> {
-    if !are_declared(ctx.policy) && !undeclared::has_guest_server(ctx) {
+    if ctx.dependencies.is_empty() {
         return None;
     }
 
@@ -91,55 +88,16 @@ pub fn lasting_need(
     needed: Guest<'_>,
     stays_on: StaysOn<'_>,
 ) -> Option<Blocked> {
-    declared_need(ctx, needed, stays_on).or_else(|| undeclared_need(ctx, needed, stays_on))
-}
-
-/// The [`lasting_need`] for a storage that a running guest is known to serve without `serves`.
-fn undeclared_need(
-    ctx: &PlanContext<'_>,
-    server: Guest<'_>,
-    stays_on: StaysOn<'_>,
-) -> Option<Blocked> {
-    let vmid = server.vmid;
-    let host = &server.host;
-    if !server.phase.may_be_up() || !ctx.seen.is_member(host) {
-        return None;
-    }
-
-    let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
-    let (user, storage) = disk_users(ctx, server).into_iter().find(|(user, _)| {
-        (user.needs_room() && goes_on_running(ctx, *user, &stays_on))
-            || lasting_user(ctx, user.vmid, &stays_on).is_some()
-    })?;
-
-    let user = user.vmid;
-    let why = phrase!(CAUSES, "needed/disk", storage, user);
-    let remedy = phrase!(CAUSES, "remedy/needed", user, vmid);
-    Some(blocked!("obstacle/needed", why).guest(vmid).remedy(remedy))
-}
-
-/// The [`lasting_need`] by `needs` and `serves`, for which a guest is also started again.
-pub fn declared_need(
-    ctx: &PlanContext<'_>,
-    needed: Guest<'_>,
-    stays_on: StaysOn<'_>,
-) -> Option<Blocked> {
     let vmid = needed.vmid;
     let host = &needed.host;
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
 
-    let NeedWording { why, remedy } = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
-        NeedWording {
-            why: phrase!(CAUSES, "needed/guest", user),
-            remedy: phrase!(CAUSES, "remedy/needed", user, vmid),
-        }
+    let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
+        (why_needed(ctx, needed, user), phrase!(CAUSES, "remedy/needed", user, vmid))
     } else {
-        if may_disable_storages(ctx.policy.host(host)?) {
-            return None;
-        }
-        let mount = served_by_guest(ctx, needed)
-            .find(|storage| is_mounted(storage) && stays_on(&storage.host))?;
-        mounted_by(ctx, needed, &mount.name, &mount.host, mount.kind.as_deref()?)
+        let (storage, by) =
+            mounts_of_guest(ctx, needed).into_iter().find(|(_, by)| stays_on(by))?;
+        (phrase!(CAUSES, "needed/mount", storage, by), phrase!(CAUSES, "remedy/mount", storage, by))
     };
     Some(blocked!("obstacle/needed", why).guest(vmid).remedy(remedy))
 }
@@ -186,7 +144,7 @@ fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>
 /// their configurations show whether they need that guest.
 pub fn possible_disk_users(ctx: &PlanContext<'_>) -> Vec<Vmid> {
     let mut on_sleepers = ctx.guests().filter(|guest| !ctx.is_always_on(&guest.host));
-    if !are_declared(ctx.policy) || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
+    if ctx.dependencies.is_empty() || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
         return Vec::new();
     }
 

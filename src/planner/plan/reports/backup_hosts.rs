@@ -3,12 +3,10 @@
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, HostName, Tier};
-use spot_policy::{BusyWhen, Policy, Serves};
+use spot_policy::Policy;
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
-use crate::facts::input::storage_servers::Server;
-use crate::facts::storages::served::is_declared;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::own_hours::{OwnReason, own_reasons};
@@ -21,10 +19,9 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
         return false;
     }
 
-    let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
     let is_backup_machine = is_on_for(ctx, host, job) && ctx.seen.is_machine(host);
     is_backup_machine
-        || settings.serves.contains(&served)
+        || ctx.storage_servers.is_on_host(host, storage)
         || servers_of(ctx, storage)
             .any(|server| server.host == *host && sleeps_with_host(ctx, server))
 }
@@ -37,14 +34,6 @@ pub(super) fn servers_of<'a>(
         .servers()
         .filter(move |(served, _)| *served == storage)
         .filter_map(|(_, vmid)| ctx.guest(vmid))
-}
-
-/// The guest that is known to serve `storage`, if no `serves` names that.
-pub(super) fn undeclared_server_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> Option<Guest<'a>> {
-    match ctx.storage_servers.known_of(storage)? {
-        Server::Guest(vmid) if !is_declared(ctx, storage) => ctx.guest(*vmid),
-        Server::Guest(_) | Server::Host(_) => None,
-    }
 }
 
 /// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.

@@ -9,14 +9,9 @@ use spot_model::quorum::disorder::{OpenQuestion, recognise};
 use spot_model::{Answer, Door, DoorTarget, Evidence, HostName, Observation, Question};
 use spot_policy::{EvidencePolicy, Policy};
 
-use super::undeclared_storages::{self, undeclared_storages};
 use crate::facts::guests::pve_settings::startup_changes;
-use crate::facts::input::dependencies::are_declared;
 use crate::facts::input::identity::{guest_named, name_of};
-use crate::facts::storages::mounts::{restrict_to_users, step_before_unmount};
-use crate::facts::storages::served::{
-    awaits_hook, is_mounted, may_disable_storages, served_by_guest,
-};
+use crate::facts::storages::served::awaits_hook;
 use crate::facts::usage::activity::{use_matters, use_settings};
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
@@ -27,8 +22,6 @@ const DISORDER_READ_INTERVAL: Duration = Duration::from_mins(9);
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut found = policies_without_job(ctx.policy, ctx.seen);
     found.extend(mismatched_needs(ctx));
-    found.extend(undeclared_storages(ctx).iter().map(|storage| storage.finding(ctx)));
-    undeclared_storages::ask(ctx);
 
     let doors = ctx.seen.doors.iter().map(|(holder, door)| (Door::name(holder), &door.behind));
     found.extend(doors.filter_map(|(door, target)| door_without_target(ctx, door, target)));
@@ -115,7 +108,7 @@ pub fn policies_without_job(policy: &Policy, seen: &Observation) -> Vec<Blocked>
 
 /// The storages and start orders of PVE that do not fit `needs` and `serves`.
 pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    if !are_declared(ctx.policy) {
+    if ctx.dependencies.is_empty() {
         return Vec::new();
     }
 
@@ -125,55 +118,18 @@ pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         let command = change.command;
         blocked!("needs_mismatch/startup", guest, host, command)
     });
-    ctx.guests().flat_map(|server| mismatched_storages(ctx, server)).chain(orders).collect()
+    ctx.guests().flat_map(|server| missing_storages(ctx, server)).chain(orders).collect()
 }
 
-fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked> {
+/// The storages that `server` serves by its rule, and that PVE does not have.
+fn missing_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked> {
     let guest = server.vmid;
-    let host = &server.host;
-    let stops_with_host =
-        !ctx.is_always_on(host) && server.rule.is_some_and(|rule| rule.otherwise.interrupts());
-    // The hooks of its host may end the mounts before a sleep, but not at the end of its own hours.
-    let has_hook = ctx.policy.host(host).is_some_and(may_disable_storages);
-    let is_kept_by_mounts = server.has_schedule() || (stops_with_host && !has_hook);
-
-    let mut found = Vec::new();
-    for storage in server.served_storages() {
-        let listed: Vec<_> =
-            served_by_guest(ctx, server).filter(|listed| listed.name == *storage).collect();
-        let mounts = listed.iter().filter(|mount| is_mounted(mount) && mount.host != *host);
-        let hosts: Vec<_> = mounts.map(|mount| &mount.host).collect();
-        if listed.is_empty() && !awaits_hook(ctx, storage) {
-            found.push(blocked!("needs_mismatch/no_storage", guest, storage).part(storage));
-        } else if is_kept_by_mounts && !hosts.is_empty() {
-            found.push(mounted_elsewhere(ctx, server, storage, &hosts).part(storage));
-        }
-    }
-    found
-}
-
-/// Names those of the `mounting` hosts that can do without `storage`, or all if none can.
-fn mounted_elsewhere(
-    facts: &Facts<'_>,
-    server: Guest<'_>,
-    storage: &str,
-    mounting: &[&HostName],
-) -> Blocked {
-    let guest = server.vmid;
-    let command = restrict_to_users(facts, storage, server);
-    let finding = |hosts: &[&HostName]| {
-        blocked!("needs_mismatch/mounted", guest, storage, hosts = list(hosts), command)
-    };
-
-    let idle: Vec<_> = mounting
-        .iter()
-        .copied()
-        .filter(|host| step_before_unmount(facts, storage, host).is_none())
-        .collect();
-    match mounting.iter().find_map(|host| step_before_unmount(facts, storage, host)) {
-        Some(step) if idle.is_empty() => finding(mounting).remedy(step),
-        Some(_) | None => finding(&idle),
-    }
+    let is_listed = |storage: &str| ctx.seen.storages.iter().any(|listed| listed.name == storage);
+    let declared = server.rule.into_iter().flat_map(|rule| &rule.serves);
+    declared
+        .filter(|storage| !is_listed(storage) && !awaits_hook(ctx, storage))
+        .map(|storage| blocked!("needs_mismatch/no_storage", guest, storage).part(storage))
+        .collect()
 }
 
 /// A door that can wake nothing, because its guest or host is unknown or never runs.

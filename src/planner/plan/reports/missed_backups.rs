@@ -15,7 +15,6 @@ use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
 use super::backup_hosts::{
     has_window_at, is_on_at, is_on_for, servers_of, sleeps_with_host, sleeps_with_storage,
-    undeclared_server_of,
 };
 use super::immobile_guests::for_guest;
 use super::quiet_hours::prevent_wake;
@@ -28,7 +27,7 @@ use crate::facts::storages::served::{awaits_hook, served};
 use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
-use crate::plan::constraints::needed::{active_users, serves_other_hosts};
+use crate::plan::constraints::needed::{active_users, mounts_in_use};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::StaySource;
 use crate::plan::outlook::VoteOutlook;
@@ -150,13 +149,20 @@ fn missed_in_quiet_hours(
 /// Whether `host` stays on until the owner ends its freeze or drain.
 fn is_set_aside_and_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    record.member && (record.is_frozen() || record.drained().is_some())
+    (record.is_frozen() || record.drained().is_some()) && !is_set_aside_and_off(ctx, host)
 }
 
-/// Whether `host` is off, and no policy wakes it until the owner ends its freeze or drain.
+/// Whether `host` is off or is being turned off, and no policy wakes it until the owner ends its
+/// freeze or drain.
 fn is_set_aside_and_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    !record.member && (record.is_frozen() || record.drained().is_some())
+    if record.is_frozen() {
+        return !record.member;
+    }
+
+    let is_sent_off =
+        ctx.desired_state(host).is_some_and(|desired| desired.commanded() && !desired.wanted());
+    record.drained().is_some() && (!record.member || is_sent_off)
 }
 
 /// The warning about a run that needs such a host, from a day before the run.
@@ -384,7 +390,7 @@ fn server_outside_its_hours(
 }
 
 /// A job that fails because the guest with its storage is stopped, and nothing will start it. A
-/// declared server that a person has stopped is left to [`needed_guest_stopped`].
+/// server that a person has stopped is left to [`needed_guest_stopped`].
 fn server_never_started(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -> Option<Blocked> {
     let storage = job.storage.as_ref().filter(|_| !ctx.ledger.backups.has_script(job))?;
     // While the storage works, something else serves it.
@@ -392,9 +398,9 @@ fn server_never_started(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
         return None;
     }
 
-    let declared = servers_of(ctx, storage)
+    let mut servers = servers_of(ctx, storage)
         .filter(|server| server.record.manual_stop_since(Timestamp::MIN).is_none());
-    let server = declared.chain(undeclared_server_of(ctx, storage)).find(|server| {
+    let server = servers.find(|server| {
         server.phase.is_stopped() && server.record.runs().is_none() && !may_be_started(ctx, *server)
     })?;
 
@@ -427,7 +433,7 @@ fn may_be_started(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
 
 /// Whether other guests or hosts need a `server` now, so that it runs at any hour.
 fn is_needed(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
-    active_users(ctx, server.vmid).next().is_some() || serves_other_hosts(ctx, server)
+    active_users(ctx, server.vmid).next().is_some() || !mounts_in_use(ctx, server).is_empty()
 }
 
 /// Whether neither the policy, nor its vote, nor a person has `host` on for the next run of a job.
@@ -496,10 +502,8 @@ fn disks_asleep(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    // A machine is on while any host has its file system mounted.
-    let mut storages = served(ctx, host).filter(|storage| {
-        let keeps_machine_on = ctx.seen.is_machine(host) && storage.is_mounted();
-        !keeps_machine_on && !sleeps_through(ctx, voters, storage.host, job)
+    let mut storages = served(ctx, host).into_iter().filter(|storage| {
+        !storage.is_always_needed && !sleeps_through(ctx, voters, storage.host, job)
     });
 
     let (served, stopped) = storages.find_map(|storage| {

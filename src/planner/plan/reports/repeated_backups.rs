@@ -10,11 +10,10 @@ use spot_messages::phrase;
 use spot_model::{BackupJob, HostName};
 use spot_policy::Policy;
 
-use super::backup_hosts::{
-    is_on_at, servers_of, sleeps_with_host, sleeps_with_storage, undeclared_server_of,
-};
+use super::backup_hosts::{is_on_at, servers_of, sleeps_with_storage};
 use super::quiet_hours::first_opening;
-use crate::facts::storages::served::servers;
+use crate::facts::input::storage_servers::Server;
+use crate::facts::storages::boot_order::awaited_by;
 use crate::facts::{Blocked, Guest};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
@@ -43,23 +42,18 @@ pub(super) fn server_off_at_boot(
     at: Timestamp,
 ) -> Option<String> {
     let name = job.storage.as_ref()?;
-    let undeclared = undeclared_server_of(ctx, name);
-    let is_known_to_serve = |server: &HostName| {
-        ctx.storage_servers.known_on(server).any(|served| served == name)
-            || undeclared.is_some_and(|guest| guest.host == *server && sleeps_with_host(ctx, guest))
-    };
+    let woken_first = awaited_by(ctx, host);
 
     let mut hosts = ctx
         .policy
         .hosts()
         .keys()
         .filter(|server| *server != host && !ctx.is_always_on(server))
-        .filter(|server| sleeps_with_storage(ctx, server, job) || is_known_to_serve(server))
-        // A machine that serves the guests of `host` is woken before it.
-        .filter(|server| !servers(ctx, host).any(|first| first == *server))
+        .filter(|server| sleeps_with_storage(ctx, server, job))
+        // A server of the guests of `host` is woken before it.
+        .filter(|server| !woken_first.contains(&Server::Host((*server).clone())))
         .peekable();
-    let mut guests =
-        servers_of(ctx, name).chain(undeclared).filter(|server| server.has_schedule()).peekable();
+    let mut guests = servers_of(ctx, name).filter(|server| server.has_schedule()).peekable();
     if hosts.peek().is_none() && guests.peek().is_none() {
         return None;
     }

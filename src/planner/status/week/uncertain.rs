@@ -13,6 +13,7 @@ use spot_policy::{BusyWhen, ForBackups, Policy, Rule, Serves, stretches};
 
 use super::WeekPeriod;
 use super::claims::OnClaim;
+use crate::ledger::upkeep::Chore;
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind, SHORTEST_SLEEP};
 use crate::plan::outlook::own_hours::{Wakes, own_reasons, without};
 use crate::plan::outlook::settings::{ScheduleTerms, WindowCertainty};
@@ -176,7 +177,7 @@ pub(super) fn add_from_status(outlook: &mut HostOutlook, host: &HostView, publis
     for window in upkeep.iter().filter(|window| window.host == host.name) {
         outlook.stays.push(upkeep_from(window.opens, &window.policy));
         // PVE's timer may have fired before the renewal was due. It is then tried in the next night.
-        if window.opens <= status.at && window.policy == phrase!(REASONS, "upkeep/renewal") {
+        if window.opens <= status.at && window.chore == Some(Chore::Renewal) {
             let again = published
                 .policy
                 .as_ref()

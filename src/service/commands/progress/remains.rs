@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use spot_messages::list;
 use spot_model::{Answer, HostName, Question};
 use spot_planner::facts::input::storage_servers::StorageServers;
-use spot_policy::Serves;
 
 use super::TurnSnapshot;
 
@@ -47,20 +46,9 @@ impl TurnSnapshot<'_> {
             .collect()
     }
 
-    /// The storages that `host` serves: those that the policy names, and those whose server in PVE
-    /// is this host.
+    /// The storages that `host` itself serves.
     fn served_storages(&self, host: &HostName) -> BTreeSet<String> {
-        let settings = self.policy.and_then(|policy| policy.host(host));
-        let mut names: BTreeSet<_> = settings
-            .into_iter()
-            .flat_map(|settings| &settings.serves)
-            .filter_map(|served| match served {
-                Serves::Storage { name, .. } => Some(name.clone()),
-                Serves::Qnetd => None,
-            })
-            .collect();
         let servers = StorageServers::find(self.policy, self.seen, self.ledger);
-        names.extend(servers.known_on(host).cloned());
-        names
+        servers.on_host(host).map(|found| found.storage.clone()).collect()
     }
 }

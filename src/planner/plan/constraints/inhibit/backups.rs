@@ -9,7 +9,7 @@ use spot_model::{
     Answer, BackupJob, BackupSelection, CLOCK_SKEW, HostName, ObservedGuest, ObservedTask,
     Question, TaskKind, Vmid,
 };
-use spot_policy::{BusyWhen, Inhibitor, Serves};
+use spot_policy::Inhibitor;
 
 use super::answers::{FINDING_RENEWED_AFTER, Subject, judge_answer};
 use crate::facts::{Blocker, PlanResult, blocked};
@@ -105,8 +105,8 @@ pub fn waits_for_next_run(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJo
         return false;
     }
 
-    let serves_its_storage = job.storage.clone().is_some_and(|name| {
-        settings.serves.contains(&Serves::Storage { name, busy_when: BusyWhen::Backups })
+    let serves_its_storage = ctx.storage_servers.on_host(host).any(|served| {
+        job.storage.as_ref() == Some(&served.storage) && served.takes_backups(ctx.seen)
     });
     if serves_its_storage {
         return true;

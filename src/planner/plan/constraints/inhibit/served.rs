@@ -1,20 +1,18 @@
-//! What a host provides to others (`serves:` in the policy) keeps it on while it is in use: the
-//! QDevice's server, and storages for guests or backups. So does a storage that it is known to serve
-//! without `serves`, but only for the running guests that have a disk there.
+//! What a host provides to others keeps it on while it is in use: the QDevice's server, and storages
+//! for guests, backups and the mounts of other hosts.
 
-use spot_messages::{BlockCode, phrase};
-use spot_model::{Answer, BackupJob, GuestFacts, HostName, Question, TaskKind, Vmid};
-use spot_policy::{BusyWhen, HostSettings, Serves};
+use std::collections::BTreeSet;
 
-use super::DrainPhase;
-use super::answers::{
-    ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, has_pending_hook, judge_answer,
-    read_since_hooks,
-};
+use spot_messages::BlockCode;
+use spot_model::{Answer, BackupJob, HostName, Question, TaskKind, Vmid};
+use spot_policy::{HostSettings, Serves};
+
+use super::answers::{ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, judge_answer};
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
-use crate::facts::storages::served::MOUNTED;
-use crate::facts::storages::undeclared::UndeclaredDiskStorages;
+use super::{DrainPhase, must_go_off};
+use crate::facts::input::storage_servers::{StorageServer, is_pbs};
+use crate::facts::storages::served::{hosts_that_mount, is_available_to};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
@@ -28,25 +26,29 @@ pub(super) fn served_verdicts(
     phase: DrainPhase,
 ) -> Vec<PlanResult> {
     let mut verdicts = Vec::new();
-    for served in &settings.serves {
-        match served {
-            // A QDevice without votes means that the cluster has none.
-            Serves::Qnetd if ctx.ledger.device.is_some_and(|device| device.votes == 0) => {}
-            Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
-            Serves::Storage { name, busy_when } => {
-                verdicts.push(match busy_when {
-                    BusyWhen::Guests => no_guest_uses(ctx, host, name, phase),
-                    BusyWhen::Backups => no_backup_uses(ctx, host, name),
-                });
-                if let Some(on) = hosts_with_restore(ctx).find(|on| *on != host) {
-                    let blocked = blocked!("serves_backups/restore", host, storage = name, on);
-                    verdicts.push(blocked.lasting());
-                }
-                verdicts.push(not_mounted_elsewhere(ctx, host, name));
-            }
+    // A QDevice without votes means that the cluster has none.
+    if settings.serves.contains(&Serves::Qnetd)
+        && ctx.ledger.device.is_none_or(|device| device.votes > 0)
+    {
+        verdicts.push(blocked!("serves_qnetd", host).lasting());
+    }
+
+    verdicts.push(storages_are_read(ctx, host));
+    for served in ctx.storage_servers.on_host(host) {
+        let storage = &served.storage;
+        let in_use = no_guest_uses(ctx, host, storage, phase);
+        let is_unused = in_use.is_ok();
+        verdicts.push(in_use);
+        verdicts.push(no_backup_uses(ctx, host, served));
+
+        let mut restoring = hosts_with_restore(ctx).filter(|on| *on != host);
+        if let Some(on) = restoring.find(|on| is_available_to(ctx, storage, on)) {
+            verdicts.push(blocked!("serves_backups/restore", host, storage, on).lasting());
+        }
+        if is_unused && let Some(by) = hosts_that_need_mount(ctx, host, storage).first() {
+            verdicts.push(blocked!("storage_mounted", host, storage, by).lasting());
         }
     }
-    verdicts.push(no_guest_uses_undeclared(ctx, host, phase));
     verdicts
 }
 
@@ -59,35 +61,11 @@ fn no_guest_uses(
     storage: &str,
     phase: DrainPhase,
 ) -> PlanResult {
-    let elsewhere = guests_elsewhere(ctx, host, phase);
-    let user = storage_user(ctx, host, elsewhere, |config| config.storages.contains(storage))?;
-    user.map_or(Ok(()), |user| used_by(host, storage, user))
-}
+    let is_exempt =
+        |vmid: Vmid| phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&vmid);
+    let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
 
-/// The same for the storages that `host` is known to serve, although its policy does not say so.
-fn no_guest_uses_undeclared(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    phase: DrainPhase,
-) -> PlanResult {
-    storages_are_read(ctx, host)?;
-    let storages = UndeclaredDiskStorages::of_host(ctx, host);
-    let user = undeclared_user(ctx, host, &storages, guests_elsewhere(ctx, host, phase))?;
-    user.map_or(Ok(()), |(user, storage)| used_by(host, storage, user))
-}
-
-fn guests_elsewhere<'a>(
-    ctx: &PlanContext<'a>,
-    host: &HostName,
-    phase: DrainPhase,
-) -> impl Iterator<Item = Guest<'a>> {
-    let is_exempt = move |vmid: Vmid| {
-        phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&vmid)
-    };
-    ctx.guests().filter(move |guest| guest.host != *host && !is_exempt(guest.vmid))
-}
-
-fn used_by(host: &HostName, storage: &str, user: Guest<'_>) -> PlanResult {
+    let Some(user) = storage_user(ctx, host, elsewhere, storage)? else { return Ok(()) };
     let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
     Blocked { guest: None, ..blocked }.lasting()
 }
@@ -105,35 +83,27 @@ pub fn storages_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     judge_answer(ctx, Question::Storages, &subject, |_| Ok(()))
 }
 
-/// The first of `guests` that runs with a disk on one of these `storages`, and that storage.
-pub fn undeclared_user<'a, 's>(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    storages: &UndeclaredDiskStorages<'s>,
-    guests: impl Iterator<Item = Guest<'a>>,
-) -> PlanResult<Option<(Guest<'a>, &'s String)>> {
-    if storages.is_empty() {
-        return Ok(None);
-    }
-
-    let possible = guests.filter(|guest| storages.may_be_used_by(ctx, *guest));
-    let user = storage_user(ctx, host, possible, |config| storages.attached_in(config).is_some())?;
-    Ok(user.and_then(|user| Some((user, storages.used_by(ctx, user)?))))
-}
-
-/// The first of `guests` that runs, and whose configuration `uses` a storage that `host` or one of
-/// its guests serves. One user is enough to block, so the configurations of the others are asked
-/// for only while no user is known.
+/// The first of `guests` that runs and uses a `storage` that `host` or one of its guests serves. One
+/// user is enough to block, so the configurations of the others are asked for only while no user is
+/// known.
 pub fn storage_user<'a>(
     ctx: &PlanContext<'_>,
     host: &HostName,
     guests: impl Iterator<Item = Guest<'a>>,
-    uses: impl Fn(&GuestFacts) -> bool,
+    storage: &str,
 ) -> PlanResult<Option<Guest<'a>>> {
+    // A backup server holds no disks of guests.
+    if is_pbs(ctx.seen, storage) {
+        return Ok(None);
+    }
+    let uses = |guest: Guest<'_>| {
+        ctx.storages_of(guest).is_some_and(|known| known.protected().contains(storage))
+    };
+
     let mut unknown = Vec::new();
-    for guest in guests {
+    for guest in guests.filter(|guest| is_available_to(ctx, storage, &guest.host) || uses(*guest)) {
         // Its host cannot be asked, so the last known configuration counts.
-        if may_run_out_of_reach(ctx, guest) && ctx.seen.guest_facts(guest.vmid).is_some_and(&uses) {
+        if may_run_out_of_reach(ctx, guest) && uses(guest) {
             return Ok(Some(guest));
         }
         let may_use_disks = guest.status.may_run() || may_be_running(ctx, guest);
@@ -144,7 +114,7 @@ pub fn storage_user<'a>(
         let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
         let age = stamped.map(|read| ctx.seen.turn_began.since(read.asked));
         match stamped.map(|read| &read.answer) {
-            Some(Ok(Answer::Guest(config))) if uses(config) => {
+            Some(Ok(Answer::Guest(_))) if uses(guest) => {
                 if age > Some(FINDING_RENEWED_AFTER) {
                     ctx.ask_for_configuration(guest.vmid);
                 }
@@ -175,12 +145,26 @@ pub fn storage_user<'a>(
     Err(Blocker::AwaitingData)
 }
 
-/// Blocks while a backup may write to `storage`, or soon will. PVE does not list the target storage
+/// Blocks while a backup may write to a storage, or soon will. PVE does not list the target storage
 /// of a running backup, so any backup on another host counts. The target of a backup that is due is
 /// known from its job.
-fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
-    let elsewhere =
-        running_tasks(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
+fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, served: &StorageServer) -> PlanResult {
+    let storage = served.storage.as_str();
+    if !served.takes_backups(ctx.seen) {
+        // Even with `busy_when: guests`, a job that is known to write there is not cut off.
+        let mut running = ctx.ledger.backups.running.values();
+        let known =
+            running.find(|backup| backup.host != *host && backup.storages.contains(storage));
+        return known.map_or(Ok(()), |backup| {
+            blocked!("serves_backups", host, storage, on = backup.host).lasting()
+        });
+    }
+
+    let elsewhere = running_tasks(ctx).find(|task| {
+        task.kind == TaskKind::Backup
+            && task.host != *host
+            && is_available_to(ctx, storage, &task.host)
+    });
     if let Some(task) = elsewhere {
         return blocked!("serves_backups", host, storage, on = task.host).lasting();
     }
@@ -197,57 +181,22 @@ fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> Plan
     })
 }
 
-/// Blocks while `storage` is a network file system that is still enabled on another host that is
-/// on, because its mount would hang there.
-pub(super) fn not_mounted_elsewhere(
-    ctx: &PlanContext<'_>,
+/// The other hosts that are on or being woken, and have mounted a `storage` of `host` or of one of
+/// its guests without PVE. They do not count against `spot down` or in an outage.
+pub fn hosts_that_need_mount<'a>(
+    ctx: &PlanContext<'a>,
     host: &HostName,
     storage: &str,
-) -> PlanResult {
-    if has_pending_hook(ctx, host) {
-        return Ok(());
-    }
-    judge_other_mounts(ctx, host, storage, |by, kind| {
-        let blocked = blocked!("storage_mounted", host, storage, by, kind);
-        // The usual remedy disables the storage on all hosts, which would take a disk away.
-        let user = guests_elsewhere(ctx, host, DrainPhase::Pending).find(|guest| {
-            let config = ctx.seen.guest_facts(guest.vmid);
-            guest.status.may_run() && config.is_some_and(|config| config.storages.contains(storage))
-        });
-        match user {
-            Some(user) => blocked.remedy(phrase!(CAUSES, "remedy/mount_in_use", user = user.vmid)),
-            None => blocked,
-        }
-        .lasting()
-    })
-}
+) -> BTreeSet<&'a HostName> {
+    // Two hosts that mount each other's shares would wait for each other for ever.
+    let waits_for_host = |other: &HostName| {
+        let mut served = ctx.storage_servers.at(ctx.seen, other);
+        !ctx.wanted(other)
+            && served.any(|found| hosts_that_mount(ctx, &found.storage).any(|by| by == host))
+    };
 
-/// Lets `judge` decide about each other host that has `storage` mounted, given the storage's type.
-pub fn judge_other_mounts(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    storage: &str,
-    judge: impl Fn(&HostName, &str) -> PlanResult,
-) -> PlanResult {
-    if ctx.seen.standalone_is_off() {
-        return Ok(());
-    }
-
-    read_since_hooks(ctx, host, &Question::Storages)?;
-    let subject = Subject { host, what: "who mounts the storage", code: BlockCode::StorageMounted };
-    judge_answer(ctx, Question::Storages, &subject, |answer| {
-        let Answer::Storages(storages) = answer else { return Ok(()) };
-        let Some(config) = storages.get(storage) else { return Ok(()) };
-        if config.disabled || !MOUNTED.contains(&config.kind.as_str()) {
-            return Ok(());
-        }
-
-        ctx.seen
-            .members()
-            .iter()
-            .filter(|member| {
-                *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
-            })
-            .try_for_each(|by| judge(by, &config.kind))
-    })
+    hosts_that_mount(ctx, storage)
+        .filter(|by| *by != host && (ctx.seen.is_member(by) || ctx.being_woken.contains(*by)))
+        .filter(|by| !must_go_off(ctx, host) && !waits_for_host(by))
+        .collect()
 }

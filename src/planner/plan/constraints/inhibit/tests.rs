@@ -13,7 +13,7 @@ use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
 
 use super::DrainPhase::{Finished, Pending};
-use super::served::not_mounted_elsewhere;
+use super::answers::{Subject, judge_answer};
 use super::*;
 use crate::ledger::{Entry, Ledger};
 use crate::plan::PreviousTurn;
@@ -324,7 +324,11 @@ fn a_reported_block_stands_until_the_new_answer() {
         {
             let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
             let ctx = draft.context();
-            let verdict = not_mounted_elsewhere(&ctx, &"host2".into(), "media");
+            let host = &"host2".into();
+            let subject = Subject { host, what: "the storages", code: code.into() };
+            let verdict = judge_answer(&ctx, Question::Storages, &subject, |_| {
+                crate::blocked!("storage_mounted", host, storage = "media", by = "host1").lasting()
+            });
             assert_eq!(
                 matches!(verdict, Err(Blocker::Lasting(block)) if block.code.as_str() == code),
                 expected

@@ -8,7 +8,6 @@ use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not
 use crate::facts::Guest;
 use crate::facts::hosts::cost::{saves_enough, weighted};
 use crate::facts::storages::served::keeps_server_on;
-use crate::facts::storages::undeclared;
 use crate::facts::usage::activity::use_state;
 use crate::facts::usage::load::UseState;
 use crate::plan::context::PlanContext;
@@ -275,10 +274,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     }
 
     fn serves_storage_to(&self, server: &HostName, set: &Hosts<'a>) -> bool {
-        set.iter().any(|host| {
-            keeps_server_on(self.ctx, host, server)
-                || undeclared::keeps_server_on(self.ctx, host, server)
-        })
+        set.iter().any(|host| keeps_server_on(self.ctx, host, server))
     }
 
     fn is_enough(&self, set: &Hosts<'a>) -> bool {

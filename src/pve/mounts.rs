@@ -1,0 +1,119 @@
+//! The NFS and CIFS mounts of a host, from its report.
+//!
+//! `findmnt` shows what is mounted now. A mount that failed because its server was off is missing
+//! there, and so is an idle automount. Both still need that server, so fstab is read too.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_model::NetworkMount;
+
+use super::evidence::{command, section};
+
+const FILE_SYSTEMS: [&str; 4] = ["nfs", "nfs4", "cifs", "smb3"];
+
+pub fn read(report: &str) -> BTreeSet<NetworkMount> {
+    let lines = section(report, "info about storage").unwrap_or_default();
+    // The comments of fstab look like the headings of commands.
+    let fstab = lines
+        .iter()
+        .skip_while(|line| line.trim_end() != "# cat /etc/fstab")
+        .take_while(|line| !line.starts_with("# findmnt"));
+    let table = command(&lines, "findmnt").unwrap_or_default();
+
+    let by_path: BTreeMap<_, _> = fstab
+        .filter_map(|line| in_fstab(line))
+        .chain(in_table(&table))
+        .map(|mount| (mount.path.clone(), mount))
+        .collect();
+    by_path.into_values().collect()
+}
+
+/// `nas:/tank/films /mnt/films nfs defaults 0 0`
+fn in_fstab(line: &str) -> Option<NetworkMount> {
+    let fields: Vec<_> = line.split_whitespace().map(|field| field.replace("\\040", " ")).collect();
+    let [source, path, kind, options, ..] = &fields[..] else { return None };
+
+    let has = |wanted: &str| options.split(',').any(|option| option == wanted);
+    if source.starts_with('#') || (has("noauto") && !has("x-systemd.automount")) {
+        return None;
+    }
+    mount(path, source, kind, options)
+}
+
+/// `|-/mnt/films  nas:/tank/films  nfs4  rw,hard,addr=192.168.1.30`. Paths may have spaces, so the
+/// heading says where a column begins.
+fn in_table(table: &str) -> Vec<NetworkMount> {
+    let mut lines = table.lines().skip_while(|line| !line.starts_with("TARGET"));
+    let columns =
+        lines.next().and_then(|heading| heading.find("SOURCE").zip(heading.find("FSTYPE")));
+    let Some((source_at, kind_at)) = columns.filter(|(source, kind)| source < kind) else {
+        return Vec::new();
+    };
+
+    let row = |line: &str| {
+        let mut characters = line.chars();
+        let target: String = characters.by_ref().take(source_at).collect();
+        let source: String = characters.by_ref().take(kind_at - source_at).collect();
+        let (kind, options) = characters.as_str().split_once(' ')?;
+        mount(target[target.find('/')?..].trim_end(), source.trim_end(), kind, options.trim())
+    };
+    lines.filter_map(row).collect()
+}
+
+fn mount(path: &str, source: &str, kind: &str, options: &str) -> Option<NetworkMount> {
+    if !FILE_SYSTEMS.contains(&kind) {
+        return None;
+    }
+
+    let named = match source.strip_prefix("//") {
+        Some(share) => share.split('/').next()?,
+        None => source.split_once(":/")?.0,
+    };
+    let address = options.split(',').find_map(|option| option.strip_prefix("addr="));
+    Some(NetworkMount {
+        path: path.trim_end_matches('/').to_owned(),
+        source: source.to_owned(),
+        server: address.unwrap_or(named).to_owned(),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const REPORT: &str = "\
+==== info about storage ====
+
+# cat /etc/fstab
+# <file system> <mount point> <type> <options> <dump> <pass>
+/dev/pve/root / ext4 errors=remount-ro 0 1
+nas:/tank/films /mnt/films/ nfs defaults 0 0
+#nas:/tank/old /mnt/old nfs defaults 0 0
+nas:/tank/rare /mnt/rare nfs noauto 0 0
+//filer/My\\040Music /mnt/music cifs noauto,x-systemd.automount 0 0
+
+# findmnt --ascii
+TARGET            SOURCE             FSTYPE OPTIONS
+/                 /dev/pve/root      ext4   rw,relatime
+|-/mnt/music      systemd-1          autofs rw,relatime,fd=30
+|-/mnt/my photos  //filer/My Photos  cifs   rw,vers=3.1.1,addr=192.168.1.21
+`-/mnt/films      nas:/tank/films    nfs4   rw,hard,clientaddr=192.168.1.11,addr=192.168.1.30
+
+# df --human -T
+";
+
+    #[test]
+    fn the_network_mounts_are_those_that_are_mounted_or_will_be() {
+        let line =
+            |mount: &NetworkMount| format!("{}|{}|{}", mount.path, mount.source, mount.server);
+
+        assert_eq!(
+            read(REPORT).iter().map(line).collect::<Vec<_>>(),
+            [
+                "/mnt/films|nas:/tank/films|192.168.1.30",
+                "/mnt/music|//filer/My Music|filer",
+                "/mnt/my photos|//filer/My Photos|192.168.1.21",
+            ]
+        );
+    }
+}

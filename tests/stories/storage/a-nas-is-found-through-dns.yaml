@@ -1,0 +1,18 @@
+# PVE has a DNS name as the server, which resembles no guest. It resolves to the address of guest 210, which so stays on.
+home: stock
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: on }, { name: host3, state: off }]
+storages: [{ name: tank, kind: nfs, shared: true, served_by_guest: 210, server: files.home.arpa, in_dns: true, mac_on_contact: true }]
+guests:
+  - { vmid: 210, kind: vm, name: debian, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
+  - { vmid: 110, kind: vm, name: photos, host: host1, disks: [{ storage: tank }] }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+  guests: [{ match: { any: true }, otherwise: shutdown }]
+  policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
+begins: Mon 18:00
+ends: Mon 23:30
+expect: [{ running: [110, 210] }]

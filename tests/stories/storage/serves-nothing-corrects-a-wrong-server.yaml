@@ -1,0 +1,17 @@
+# The storage is on a NAS that is only named like host2. With `serves: []`, host2 sleeps although a VM uses the storage.
+home: stock
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: on }, { name: host3, state: off }]
+storages: [{ name: tank, kind: nfs, shared: true, server: host2.example.org }]
+guests:
+  - { vmid: 110, kind: vm, name: photos, host: host1, disks: [{ storage: tank }] }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", serves: [] }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+  guests: [{ match: { any: true }, otherwise: shutdown }]
+  policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
+begins: Mon 18:00
+ends: Mon 23:30
+expect: [{ from: "Mon 23:10", off: [host2], running: [110] }]
