@@ -7,7 +7,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddrV4};
 use std::time::Duration;
 
 use spot_model::{Mac, Neighbours};
-use spot_net::resolver::Resolver;
+use spot_net::Resolver;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 

@@ -17,17 +17,17 @@ use super::{JobContext, PveBackend};
 impl PveBackend {
     /// Sends one round of packets to `host`.
     pub(super) async fn wake(&self, host: &HostName, targets: &[WolTarget]) -> RequestResult {
-        let (mut packets, mut via, mut failures) = match self.waker.send_wake_packets(targets).await
-        {
-            Ok(sent) => (sent.count, sent.interfaces, Vec::new()),
-            Err(why) => (0, Vec::new(), vec![why]),
-        };
+        let (mut packets, mut via, mut failures) =
+            match self.context.waker.send_wake_packets(targets).await {
+                Ok(sent) => (sent.count, sent.interfaces, Vec::new()),
+                Err(why) => (0, Vec::new(), vec![why]),
+            };
 
         let relays: BTreeSet<&HostName> =
             targets.iter().filter_map(|target| target.relay.as_ref()).collect();
         // With `wake_only`, packets may go only to the named addresses. A relay would send to the
         // real network, so none is asked.
-        if !self.waker.has_wake_only() {
+        if !self.context.waker.has_wake_only() {
             for relay in relays {
                 let macs: Vec<Mac> = targets.iter().map(|target| target.mac).collect();
                 match self.context.wake_by_relay(relay, host, &macs).await {
