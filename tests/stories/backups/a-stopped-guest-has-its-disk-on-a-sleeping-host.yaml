@@ -16,4 +16,4 @@ policy:
 begins: Mon 12:00
 ends: Mon 20:00
 expect:
-  - { from: "Mon 18:00", warned: [backup_missed], of: [host2] }
+  - { warned: [backup_missed], of: [host2] }

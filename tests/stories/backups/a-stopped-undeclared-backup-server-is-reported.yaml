@@ -12,4 +12,4 @@ events: [{ at: "Mon 13:00", stop_guest: 140 }]
 ends: Mon 15:00
 expect:
   - { until: "Mon 13:00", at_most: { notices: 0 } }
-  - { from: "Mon 13:00", warned: [backup_missed], of: [140] }
+  - { from: "Mon 13:00", warned: [backup_held_off], of: [140] }

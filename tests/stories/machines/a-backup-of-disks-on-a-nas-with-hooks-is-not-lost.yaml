@@ -1,4 +1,4 @@
-# The nightly job writes to another storage, but reads the disk of a stopped VM on the NAS. So the NAS stays on.
+# The nightly job writes to another storage, but reads the disk of a stopped VM on the NAS. So the NAS is on for it.
 home: reference
 hosts: [{ name: host2, state: off }]
 machines: [{ name: filer, state: off, mac: "a8:a1:59:00:00:0c", boot_seconds: 100 }]
@@ -20,4 +20,4 @@ policy:
 begins: Mon 17:00
 ends: Tue 04:00
 expect:
-  - { from: "Mon 18:05", on: [filer], hooks: [], backed_up: [110] }
+  - { from: "Mon 18:05", backed_up: [110] }

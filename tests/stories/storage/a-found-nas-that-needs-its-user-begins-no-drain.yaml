@@ -22,3 +22,4 @@ ends: Mon 23:30
 expect:
   - { running: [210, 211, 212], at_most: { shutdowns: 0 } }
   - { at: "Mon 23:10", shown: [guest_needed], of: [host2] }
+  - { warned: [needs_circle], of: [210, 211] }

@@ -16,6 +16,7 @@ use super::inhibit::served::{hosts_that_need_mount, storage_user, storages_are_r
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
+use crate::facts::input::host_mounts;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
 use crate::facts::storages::served::hosts_that_mount;
@@ -128,11 +129,18 @@ fn is_known_whether_it_serves(
         Blocker::Temporary(still_needed(guest, interruption, why))
     })?;
 
-    let has_open_address =
-        ctx.seen.storage_configs().into_iter().flatten().any(|(name, config)| {
-            config.servers().any(|server| ctx.seen.addresses_of(server).iter().any(IpAddr::is_ipv4))
-                && !ctx.storage_servers.has_server(name)
-        });
+    let of_storages = ctx
+        .seen
+        .storage_configs()
+        .into_iter()
+        .flatten()
+        .flat_map(|(name, config)| config.servers().map(move |server| (name, server)));
+    let of_mounts =
+        host_mounts::all(ctx.seen, ctx.ledger).map(|(_, mount)| (&mount.source, &mount.server));
+    let has_open_address = of_storages.chain(of_mounts).any(|(name, server)| {
+        !ctx.storage_servers.has_server(name)
+            && ctx.seen.addresses_of(server).iter().any(IpAddr::is_ipv4)
+    });
     if has_open_address && !ctx.seen.answers.contains_key(&Question::Guest(guest.vmid)) {
         ctx.ask_for_configuration(guest.vmid);
         return Err(Blocker::AwaitingData);

@@ -21,12 +21,12 @@ const LOOKUP_VALID_FOR: Duration = Duration::from_hours(1);
 
 /// Lets no sleep of `host` begin before the addresses of the servers were looked up within the hour.
 pub fn is_up_to_date(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    if ctx.ledger.has_begun_power_off(host) {
-        return Ok(());
-    }
-
+    // The reports of a sleep that has begun may still show a new mount.
+    let has_begun = ctx.ledger.has_begun_power_off(host);
     let mut outdated = lookups(ctx.seen, ctx.ledger, &ctx.storage_servers);
-    outdated.retain(|lookup| ctx.seen.age(lookup).is_none_or(|age| age >= LOOKUP_VALID_FOR));
+    outdated.retain(|lookup| {
+        ctx.seen.age(lookup).is_none_or(|age| age >= LOOKUP_VALID_FOR && !has_begun)
+    });
     if outdated.is_empty() {
         return Ok(());
     }

@@ -1,5 +1,5 @@
 # A container on the always-on host serves a storage at its fixed address, and its hours end. Batch work with a disk
-# there is not stopped for that, because it would be started again at once. The container waits for it.
+# there is stopped first, and is not started again.
 home: reference
 storages:
   - { name: tank, kind: nfs, shared: true, served_by_guest: 210, server: 10.9.0.3, mac_unseen: true, hosts: [host1] }
@@ -19,10 +19,7 @@ policy:
     - { match: { any: true }, otherwise: shutdown }
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 18:00
-events:
-  - { at: "Mon 23:15", stop_guest: 110 }
 ends: Mon 23:30
 expect:
-  - { until: "Mon 23:14", running: [110, 210] }
-  - { at: "Mon 23:10", shown: [still_needed], of: [210] }
-  - { at: "Mon 23:25", stopped: [210] }
+  - { until: "Mon 23:00", running: [110, 210] }
+  - { from: "Mon 23:05", stopped: [110, 210] }

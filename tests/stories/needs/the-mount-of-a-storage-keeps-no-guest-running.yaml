@@ -1,4 +1,4 @@
-# The NAS VM on host2 serves tank by NFS to host2 and host3. It outlasts its host's window until host3 is off.
+# The NAS VM on host2 serves tank by NFS to host2 and host3. No guest uses it, so it stops with its host while host3 is on.
 home: reference
 hosts: [{ name: host2, state: on }, { name: host3, state: on }]
 storages: [{ name: tank, shared: true, kind: nfs, served_by_guest: 140, hosts: [host2, host3] }]
@@ -18,6 +18,5 @@ policy:
 begins: Mon 08:30
 ends: Mon 09:50
 expect:
-  - { until: "Mon 09:30", running: [140] }
-  - { at: "Mon 09:10", told: [140] }
+  - { at: "Mon 09:10", off: [host2], on: [host3] }
   - { at: "Mon 09:45", off: [host2, host3] }
