@@ -32,8 +32,6 @@ pub struct Answers {
     pub users: BTreeMap<Vmid, BTreeSet<Vmid>>,
     /// The door of each guest, or that it gets none.
     pub doors: BTreeMap<Vmid, Option<DoorAnswer>>,
-    /// Whether hosts are woken for their scrubs and certificates.
-    pub upkeep: Option<bool>,
     /// The spare votes that the owner has chosen. The caller applies them with `Home::set_spare`.
     pub spare: Option<u32>,
     /// Where the server of the QDevice runs.

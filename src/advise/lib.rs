@@ -31,7 +31,6 @@ pub mod summary;
 pub mod time_zone;
 pub mod trial;
 mod typed_hours;
-pub mod upkeep;
 mod usage;
 pub mod votes;
 mod week;

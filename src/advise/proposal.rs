@@ -1,18 +1,13 @@
-//! The proposed policy: the owner's own, with the rules of their choices, windows from the history,
-//! and the backups that would otherwise be missed.
-
-use std::collections::{BTreeMap, BTreeSet};
+//! The proposed policy: the owner's own, with the rules of their choices and windows from the history.
 
 use serde_yaml::{Mapping, Value};
 use spot_messages::phrase;
-use spot_model::{BackupJob, HostName, Observation, Tier};
-use spot_planner::plan::{VoteOutlook, missed, plan_without_journal};
-use spot_policy::{BusyWhen, Policy, Serves};
+use spot_model::{HostName, Observation, Tier};
 
 use super::answers::{Answers, HostHours, HourRange};
 use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
-use super::draft::{Draft, DraftEntry, Windows, single};
+use super::draft::{Draft, DraftEntry, Windows};
 use super::home::Home;
 use super::hours::{clock, end_clock};
 use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name, short_windows_note};
@@ -55,14 +50,11 @@ pub(super) fn of(
         };
     }
 
-    super::upkeep::write(&mut draft, home, answers);
     notes.extend(choices::overfull(home, stuck));
     let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
     draft.guests = guests;
     notes.extend(lost_values);
 
-    // The backups are judged after the old windows are removed and before the new ones are added,
-    // so that no backup depends on a window that only happens to cover it.
     let renewed: Vec<_> = needs
         .iter()
         .filter(|host| host.renewed)
@@ -71,11 +63,9 @@ pub(super) fn of(
             (host, draft.remove_windows(&host.name, windows))
         })
         .collect();
-    let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);
     }
-    add_backup_policies(&mut draft, home, backups);
 
     if home.policy_files > 1 {
         notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
@@ -84,29 +74,6 @@ pub(super) fn of(
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
     notes.extend(home.draft.notes_on_comments_missing_in(&text));
     Ok(Proposal { text, draft, notes })
-}
-
-/// Adds a `for_backups` policy for each storage of `backups`.
-fn add_backup_policies(
-    draft: &mut Draft,
-    home: &Home,
-    backups: BTreeMap<String, BTreeSet<HostName>>,
-) {
-    for (storage, mut hosts) in backups {
-        hosts.retain(|host| !home.leaves_alone(host));
-        if hosts.is_empty() {
-            continue;
-        }
-
-        let hosts: Vec<_> = hosts.iter().map(HostName::as_str).collect();
-        let name = draft.free_name(&format!("backups-to-{storage}"));
-        let keys = [
-            ("name", name.into()),
-            ("hosts", hosts.into()),
-            ("for_backups", single("storage", storage)),
-        ];
-        draft.policies.push(DraftEntry::new(phrase!(ADVISE, "policy/backups"), keys));
-    }
 }
 
 /// The cluster on an ordinary day, after the owner has run the commands of their choices.
@@ -247,36 +214,4 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
 
 fn window(from: &str, (key, end): (&str, &str)) -> Value {
     DraftEntry::new(String::new(), [("from", from.into()), (key, end.into())]).keys.into()
-}
-
-/// For each storage, the hosts that its backups would miss, or that serve it.
-fn backups(
-    home: &Home,
-    policy: &Policy,
-    seen: &Observation,
-) -> BTreeMap<String, BTreeSet<HostName>> {
-    let mut found: BTreeMap<String, BTreeSet<HostName>> = BTreeMap::new();
-    for job in home.findings.backups() {
-        let BackupJob { storage: Some(storage), .. } = &job else { continue };
-        let jobs = std::slice::from_ref(&job);
-        let skipped = plan_without_journal(policy, seen, |ctx| {
-            missed(ctx, &VoteOutlook::new(ctx), jobs, &BTreeMap::new())
-        });
-
-        let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-        for (host, settings) in
-            policy.hosts().iter().filter(|(_, settings)| settings.tier != Tier::Low)
-        {
-            let serves = settings.serves.contains(&served);
-            let has_policy_already =
-                policy.backups(host).any(|(_, backups)| backups.storage == *storage);
-            let is_missed = skipped.iter().any(|miss| miss.host.as_ref() == Some(host));
-            let is_needed = serves || is_missed;
-            if is_needed && !has_policy_already {
-                found.entry(storage.clone()).or_default().insert(host.clone());
-            }
-        }
-    }
-
-    found
 }

@@ -38,7 +38,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_missed",
         "no schedule keeps {host} on when backup job {job} writes to its storage {storage} ({time})",
-        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+        "move {job} to a time at which {host} is on, under Datacenter → Backup",
     ),
     (
         "not_sent/unseen",

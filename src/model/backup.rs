@@ -5,7 +5,7 @@
 //! start time.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use jiff::tz::{Offset, TimeZone};
@@ -139,11 +139,19 @@ pub struct BackupRun {
     /// The hosts that this run does not need, although a policy wakes them for backups to its
     /// storage.
     pub spares: BTreeSet<HostName>,
+    /// The hosts that `upkeep` may wake for its job, each with the hosts whose backup needs it.
+    pub upkeep_for: BTreeMap<HostName, BTreeSet<HostName>>,
 }
 
 impl BackupRun {
     pub fn new(storage: &str, stage: BackupStage) -> BackupRun {
-        BackupRun { storage: storage.into(), stage, schedule: None, spares: BTreeSet::new() }
+        BackupRun {
+            storage: storage.into(),
+            stage,
+            schedule: None,
+            spares: BTreeSet::new(),
+            upkeep_for: BTreeMap::new(),
+        }
     }
 
     /// Those of `runs` that may need `host`.

@@ -74,7 +74,8 @@ pub use settings::{EvidenceKind, Here, Mode};
 pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues, Silence};
 pub use storage_content::StorageContent;
 pub use task::{
-    ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, shutdown_began, shutting_down,
+    ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, is_success, shutdown_began,
+    shutting_down,
 };
 pub use wake_card::{WakeCard, WolState};
 

@@ -102,9 +102,8 @@ impl ObservedTask {
         (self.kind == TaskKind::Console).then(|| self.started + CONSOLE_COUNTS_FOR)
     }
 
-    /// PVE treats `OK` and `WARNINGS: n` as success (`pve-common`, `UPID.pm#status_is_error`).
     pub fn succeeded(&self) -> Option<bool> {
-        self.exit_status.as_ref().map(|text| text == "OK" || text.starts_with("WARNINGS: "))
+        self.exit_status.as_deref().map(is_success)
     }
 
     /// Whether it is the task with which PVE starts the guests of a host that has booted.
@@ -127,6 +126,11 @@ impl ObservedTask {
     pub fn by_others(&self) -> bool {
         matches!(self.starter, TaskStarter::Person | TaskStarter::Program)
     }
+}
+
+/// PVE treats `OK` and `WARNINGS: n` as success (`pve-common`, `UPID.pm#status_is_error`).
+pub fn is_success(exit_status: &str) -> bool {
+    exit_status == "OK" || exit_status.starts_with("WARNINGS: ")
 }
 
 /// An open console keeps its host on for this long, like everything else that a person has begun.

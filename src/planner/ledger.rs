@@ -9,6 +9,7 @@
 
 mod apply;
 pub mod backup_results;
+pub mod backup_wakes;
 pub mod backups;
 mod ceph;
 mod claims;

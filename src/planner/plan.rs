@@ -45,7 +45,7 @@ pub use recent_objections::RecentObjections;
 pub use reports::backup_hosts::is_on_at;
 pub use reports::guest_use::{GuestUse, rate_in_words};
 pub use reports::immobile_guests::ImmobileGuest;
-pub use reports::missed_backups::{missed, moved_from_node, sleeps_through};
+pub use reports::missed_backups::{missed, moved_from_node};
 pub use reports::outcome::GuestOutcome;
 pub use reports::watchdog::{no_spare_vote_without, no_spare_vote_without_journal};
 use reports::{immobile_guests, outage, outcome, overdue};
@@ -286,6 +286,9 @@ fn act_as_far_as_safe(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mu
         stop_and_move(draft, plan, collected);
         let ctx = &draft.context();
         report_and_look_ahead(ctx, plan, collected);
+        let voters = &plan.reports.vote_outlook;
+        let changes = reports::backup_wakes::changes(ctx, voters, &collected.blocked);
+        collected.entries.extend(changes);
         drop_unwanted(ctx, collected, |_| true)
     };
     collected.add(dropped);

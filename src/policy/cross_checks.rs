@@ -63,6 +63,7 @@ pub(super) fn together(
             .map(|draft| (draft.rule.name.clone(), file.reader.file().to_owned()))
     });
     let policy = Policy {
+        upkeep_backups: Vec::new(),
         rule_files: crate::RuleFiles(rule_files.collect()),
         guests: guests.collect(),
         rules: rules.collect(),

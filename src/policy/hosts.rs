@@ -65,8 +65,9 @@ section! {
         "enforce" enforce: bool = FLAG, false;
         /// A wake-up packet that any other device sends to this host counts as `spot up`.
         "knock" knock: bool = FLAG, false;
-        /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
-        "upkeep" upkeep: bool = FLAG, false;
+        /// It is woken for a backup job that needs it, if it has been in use since the last run. It
+        /// is also woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
+        "upkeep" upkeep: bool = FLAG, true;
         /// The host is powered off before its window ends if it is idle, and stays on beyond the
         /// window while it is in use.
         "idle" idle: Option<Idle> = IDLE, None;

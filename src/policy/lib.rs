@@ -40,6 +40,7 @@ pub mod scalars;
 pub mod schema;
 pub mod stretches;
 pub mod text;
+mod upkeep_backups;
 pub mod votes;
 mod when_full;
 mod window_cache;
@@ -78,6 +79,8 @@ pub struct Policy {
     pub hosts: BTreeMap<HostName, HostSettings>,
     pub guests: Vec<GuestRule>,
     pub rules: Vec<Rule>,
+    /// The rules that `upkeep` implies. No file has them.
+    pub upkeep_backups: Vec<Rule>,
     pub quorum: QuorumPolicy,
     pub migrations: Migrations,
     pub accepted: Vec<AcceptedProblem>,
@@ -204,15 +207,22 @@ impl Policy {
         Some((next.policy, next.opening))
     }
 
-    /// The `for_backups` settings of all rules for `host`.
+    /// The backups for which `host` is woken, by `for_backups` or by `upkeep`, with the name of each
+    /// rule.
     pub fn backups(&self, host: &HostName) -> impl Iterator<Item = (&str, &ForBackups)> {
-        self.rules_for(host)
+        self.rules_with_upkeep()
+            .filter(move |rule| rule.hosts.contains(host))
             .filter_map(|rule| Some((rule.name.as_str(), rule.for_backups.as_ref()?)))
     }
 
-    /// Whether a rule has `host` on for the backups that go to `storage`.
+    /// The `for_backups` that the owner has written for `host`.
+    pub fn written_backups(&self, host: &HostName) -> impl Iterator<Item = &ForBackups> {
+        self.rules_for(host).filter_map(|rule| rule.for_backups.as_ref())
+    }
+
+    /// Whether a `for_backups` has `host` on for every backup that goes to `storage`.
     pub fn is_on_for_backups(&self, host: &HostName, storage: &str) -> bool {
-        self.backups(host).any(|(_, wanted)| wanted.storage == storage)
+        self.written_backups(host).any(|wanted| wanted.storage == storage)
     }
 
     /// Every rule that keeps `host` on depending on a signal, provided that its own windows, if

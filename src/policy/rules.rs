@@ -33,7 +33,8 @@ section! {
         /// A signal that is a list of prices. Between `from` and `to` of each window, spot picks
         /// the cheapest continuous period of the length `for`.
         "cheapest" cheapest: Option<String> = SIGNAL, None;
-        /// Wakes its hosts for PVE's backup jobs, and keeps them on until the jobs have ended.
+        /// Wakes its hosts for every run of PVE's backup jobs, and keeps them on until the jobs have
+        /// ended. Without it, `upkeep` wakes a host only for the runs that need it.
         "for_backups" for_backups: Option<ForBackups> = mapping::<ForBackups>(), None;
         /// It keeps its hosts on while this condition on a signal is true, and only inside its
         /// windows if it has any: `builds > 0`.

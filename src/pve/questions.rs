@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::time::Duration;
 
-use spot_backend::{Clock, Waker, WorkGuard};
+use spot_backend::{Clock, WorkGuard};
 use spot_model::{
     Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HostName, LiveGuest, Membership, Moment,
     ObservedEquipment, ObservedTask, Permissions, Question, Readiness, RunState, StampedAnswer,

@@ -153,9 +153,10 @@ impl HostFacts<'_> {
         // something, such as the job's storage.
         let serves = self.seen.is_machine(self.name)
             || self.policy.host(self.name).is_some_and(|settings| !settings.serves.is_empty());
-        let backups = self.ledger.backups.runs(self.now, |job| {
+        let backups = self.ledger.backups.runs(self.now, |job, _| {
             let is_foreign = job.node.as_ref().is_some_and(|node| node != self.name);
-            if is_foreign && !serves {
+            let mut needed = self.ledger.backups.wakes.needed_by(&job.id);
+            if is_foreign && !serves && needed.all(|(host, _)| host != self.name) {
                 BTreeSet::from([self.name.clone()])
             } else {
                 BTreeSet::new()

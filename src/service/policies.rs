@@ -83,15 +83,20 @@ impl<S: Backend> Service<S> {
             Some(_) | None => now,
         };
         self.policy = Some(ActivePolicy { policy: policy.into(), commit: commit.id, since });
-        self.apply_chosen_hours();
+        self.complete_policy();
     }
 
-    /// Puts the chosen hours into the policy in force, so that all who ask for windows get them.
-    pub(super) fn apply_chosen_hours(&mut self) {
-        if let Some(ActivePolicy { policy, .. }) = &mut self.policy
-            && let Some(with_hours) = policy.with_hours(&self.store.ledger().hours)
-        {
+    /// Puts the chosen hours and the wakes for backups into the policy in force, so that all who ask
+    /// for windows get them.
+    pub(super) fn complete_policy(&mut self) {
+        let Some(ActivePolicy { policy, .. }) = &mut self.policy else { return };
+        let ledger = self.store.ledger();
+
+        if let Some(with_hours) = policy.with_hours(&ledger.hours) {
             *policy = with_hours.into();
+        }
+        if let Some(with_backups) = policy.with_upkeep_backups(&ledger.backups.needed_hosts()) {
+            *policy = with_backups.into();
         }
     }
 

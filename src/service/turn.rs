@@ -226,7 +226,7 @@ impl<S: Backend> Service<S> {
         }
 
         self.store.record(seen.at, &news)?;
-        self.apply_chosen_hours();
+        self.complete_policy();
         Ok(!news.is_empty())
     }
 

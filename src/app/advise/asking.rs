@@ -147,13 +147,6 @@ impl Interview<'_> {
             }
             ScreenLine::Qnetd => self.change_qnetd(),
             ScreenLine::Electricity => self.change_electricity(),
-            ScreenLine::Upkeep => {
-                self.answers.upkeep = self.prompter.accept(
-                    "",
-                    "Wake hosts at night when a ZFS scrub or the renewal of a certificate is due?",
-                )?;
-                Ok(())
-            }
         }
     }
 

@@ -25,7 +25,6 @@ pub enum ScreenLine {
     Quorum,
     Qnetd,
     Electricity,
-    Upkeep,
 }
 
 /// One line of the screen.
@@ -73,7 +72,7 @@ impl AdviceScreen {
         screen.add_qnetd(home, answers);
         let electricity = electricity(home, &answers.tariff);
         screen.add(Some(ScreenLine::Electricity), "Electricity", electricity);
-        screen.add_extra_wakes(home, review);
+        screen.add_extra_wakes(review);
         screen.add(None, "Time zone", describe_zone(home));
         screen
     }
@@ -216,30 +215,15 @@ impl AdviceScreen {
     }
 
     /// What wakes hosts outside their hours.
-    fn add_extra_wakes(&mut self, home: &Home, review: &Review) {
+    fn add_extra_wakes(&mut self, review: &Review) {
         let policy = &review.advice.policy;
-        let mut sentences = Vec::new();
-        let for_backups =
-            list(sleepers(review).filter(|host| policy.backups(host).next().is_some()));
-        if !for_backups.is_empty() {
-            sentences.push(format!("Backup jobs wake {for_backups}."));
-        }
-
-        let has_upkeep = review.lets_a_host_sleep() && spot_advise::upkeep::matters(home);
-        if has_upkeep {
-            let woken = policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
-            sentences.push(match list(woken.map(|(host, _)| host)) {
-                hosts if hosts.is_empty() => {
-                    "ZFS scrubs and certificate renewals wake no host; spot only warns.".to_owned()
-                }
-                hosts => {
-                    format!("The monthly ZFS scrub and certificate renewals wake {hosts} at night.")
-                }
-            });
-        }
-
-        if !sentences.is_empty() {
-            self.add(has_upkeep.then_some(ScreenLine::Upkeep), "Extra wakes", sentences.join(" "));
+        let has_upkeep =
+            |host: &&HostName| policy.host(host).is_some_and(|settings| settings.upkeep);
+        let woken = list(sleepers(review).filter(has_upkeep));
+        if review.lets_a_host_sleep() && !woken.is_empty() {
+            let sentence =
+                format!("Backups, ZFS scrubs and certificate renewals wake {woken} when needed.");
+            self.add(None, "Extra wakes", sentence);
         }
     }
 }

@@ -17,7 +17,7 @@ use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
 use spot_planner::facts::storages::served::served_by_guest;
-use spot_planner::facts::{Facts, Guest, GuestPhase};
+use spot_planner::facts::{Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
 use spot_planner::plan::{

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use spot_backend::RealClock;
 use spot_model::{Answer, HostName, Observation, Question, Vmid};
-use spot_planner::ledger::Ledger;
 use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::PveBackend;
@@ -34,8 +33,6 @@ pub struct ClusterView {
     pub(super) named_by_service: BTreeSet<Vmid>,
     /// The votes of the QDevice as the service counts them, for when no report was read.
     pub(super) qdevice_votes: Option<u32>,
-    /// What the journal remembers about the servers of storages.
-    pub(super) ledger: Ledger,
 }
 
 impl ClusterView {
@@ -56,11 +53,7 @@ impl ClusterView {
                 .and_then(|status| status.votes.expected?.checked_sub(file.hosts.values().sum())),
             Some(_) | None => None,
         };
-        ClusterView { seen, named_by_service, qdevice_votes, ledger: Ledger::default() }
-    }
-
-    fn with_journal(self, config: &Config) -> ClusterView {
-        ClusterView { ledger: connect::ledger_for_storages(config, &self.seen), ..self }
+        ClusterView { seen, named_by_service, qdevice_votes }
     }
 
     /// Reads everything, including the reports of the hosts, which take about eight seconds.
@@ -87,7 +80,7 @@ impl ClusterView {
         complete(config, policy, &mut seen);
 
         let status = timeout(SERVICE_TIMEOUT, client::status_with_all_guests(config.into())).await;
-        Ok(ClusterView::new(seen, status.ok().flatten().as_ref()).with_journal(config))
+        Ok(ClusterView::new(seen, status.ok().flatten().as_ref()))
     }
 
     /// Reads what the cluster of `config` answers until the `deadline`. `status` is that of the
@@ -116,7 +109,7 @@ impl ClusterView {
         let mut seen = seen?;
         complete(&config, policy, &mut seen);
         let view = ClusterView::new(seen, fuller_status.ok().flatten().as_ref().or(status));
-        Ok(view.with_journal(&config))
+        Ok(view)
     }
 }
 

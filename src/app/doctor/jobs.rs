@@ -4,12 +4,10 @@
 use spot_messages::list;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::facts::input::foreign_backups::ForeignBackups;
-use spot_planner::facts::input::storage_servers::StorageServers;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::hibernated_backups;
 use spot_planner::plan::{
-    VoteOutlook, missed, moved_from_node, plan_without_journal, sleeps_through,
-    voters_without_journal,
+    VoteOutlook, missed, moved_from_node, plan_without_journal, voters_without_journal,
 };
 use spot_policy::Policy;
 
@@ -148,32 +146,9 @@ fn backups(
             results.add_block(FindingState::Warning, skipped);
         }
 
-        for job in jobs.iter().filter(|job| job.enabled) {
-            let mut asleep = affected_hosts(doctor, policy, job);
-            asleep.retain(|host| sleeps_through(ctx, voters, host, job));
-            for missed in missed(ctx, voters, std::slice::from_ref(job), &storages) {
-                collides = true;
-                asleep.retain(|host| missed.host.as_ref() != Some(*host));
-                results.add_block(FindingState::Warning, missed);
-            }
-
-            let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
-            let schedule = &job.schedule;
-            let storage = job.storage.as_deref().unwrap_or("STORAGE");
-            for host in asleep {
-                collides = true;
-                results.warning(
-                    format!(
-                        "backup {} (`{schedule}`) needs {host}, which no window keeps on \
-                         then{after}",
-                        job.id
-                    ),
-                    format!(
-                        "add a policy: `{{ name: backups-{host}, hosts: [{host}], for_backups: {{ \
-                         storage: {storage} }} }}`"
-                    ),
-                );
-            }
+        for missed in missed(ctx, voters, jobs, &storages) {
+            collides = true;
+            results.add_block(FindingState::Warning, missed);
         }
     });
 
@@ -231,28 +206,4 @@ fn doubts_about_jobs(
         }
     }
     doubts
-}
-
-/// Hosts that may be powered off and that the job needs: the one that serves its storage, and the
-/// one it is bound to. (If the latter has guests, they have been reported already.)
-fn affected_hosts<'a>(
-    doctor: &'a DoctorContext<'_>,
-    policy: &'a Policy,
-    job: &BackupJob,
-) -> Vec<&'a HostName> {
-    let servers = StorageServers::find(Some(policy), &doctor.seen, &doctor.ledger);
-    let serves =
-        |host: &&HostName| job.storage.as_ref().is_some_and(|name| servers.is_on_host(host, name));
-    let bound = doctor
-        .hosts_that_may_sleep()
-        .into_iter()
-        .find(|host| job.node.as_ref() == Some(*host))
-        .filter(|host| doctor.seen.guests_on(host).next().is_none());
-
-    let mut hosts: Vec<&HostName> =
-        doctor.hosts_that_may_sleep().into_iter().filter(serves).collect();
-    hosts.extend(bound);
-    hosts.sort();
-    hosts.dedup();
-    hosts
 }

@@ -31,17 +31,17 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_lost/server",
         "backup job {job}, whose storage needs {host}, failed on {on} ({time}): {status}",
-        "if {host} was not ready, let a policy with `for_backups` wake it, or raise its `before`; then repeat the backup in PVE",
+        "repeat the backup in PVE; if {host} was not ready in time, raise its `wake_ahead`",
     ),
     (
         "backup_lost/guest",
         "backup job {job}, whose storage needs guest {guest}, failed on {on} ({time}): {status}",
-        "start that guest if it is stopped, or raise `before` under `for_backups` if it was still booting; then repeat the backup in PVE",
+        "start that guest if it is stopped, or raise its startup delay in PVE if it was still booting; then repeat the backup in PVE",
     ),
     (
         "backup_lost/repeated",
         "backup job {job} failed on {host} ({time}): {status}. PVE repeated it when {host} booted. Its storage needs {server}, which was off",
-        "let a policy with `for_backups` wake {host} for this job; then repeat the backup in PVE while both are on",
+        "repeat the backup in PVE while both are on",
     ),
     (
         "backup_lost/deleted",
@@ -51,12 +51,12 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_lost/unfinished",
         "backup job {job} did not begin on {host}, or was interrupted there ({time})",
-        "repeat the backup in PVE; if {host} was still starting at that time, raise `before` under `for_backups`",
+        "repeat the backup in PVE; if {host} was still starting at that time, raise its `wake_ahead`",
     ),
     (
         "backup_lost/skipped",
         "backup job {job} left out the guests of {host}, which was off at that time ({time})",
-        "let a policy with `for_backups` wake {host}, or raise its `before`; then repeat the backup in PVE",
+        "repeat the backup in PVE while {host} is on",
     ),
     (
         "no_backup_job",
@@ -86,12 +86,12 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_missed",
         "no schedule keeps {host} on when backup job {job} runs ({at}). If it is off then, PVE does not back up {guests}",
-        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+        "move {job} to a time at which {host} is on, under Datacenter → Backup",
     ),
     (
         "backup_missed/repeated",
         "no schedule keeps {host} on when backup job {job} runs ({time}). PVE repeats it when {host} boots. Its storage needs {server}, which may be off then, so PVE may never back up {guests}",
-        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+        "move {job} to a time at which {host} is on, under Datacenter → Backup",
     ),
     (
         "backup_missed/stopped",
@@ -101,7 +101,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_missed/disks",
         "{host} serves {served}, and no schedule keeps it on when backup job {job} runs ({time}). If it is off then, PVE cannot read the disks of guest {stopped}",
-        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+        "move {job} to a time at which {host} is on, under Datacenter → Backup",
     ),
     (
         "backup_missed/node",

@@ -9,5 +9,6 @@ pub mod identity;
 pub(crate) mod later_backups;
 pub mod server_lookups;
 pub mod storage_servers;
+pub(crate) mod upkeep_runs;
 pub(crate) mod view;
 pub mod watts;

@@ -283,9 +283,9 @@ impl Ledger {
             Entry::BackupJudged { job, result } => {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
-            Entry::BackupOver { upid, .. } => {
-                self.backups.running.remove(upid);
-            }
+            Entry::BackupOver { upid, how, .. } => self.backups.ended(upid, how),
+            Entry::BackupNeedsChanged { host, jobs } => self.backups.wakes.set_needs(host, jobs),
+            Entry::UsedSinceBackup { host } => self.backups.wakes.outdate_host(host),
 
             // Operations and blocks.
             Entry::Begun { id, purpose, .. } => self.begin_operation(at, *id, purpose),

@@ -15,9 +15,11 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{
     BackupDefaults, BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask,
+    is_success,
 };
 
 use super::backup_results::JobResult;
+use super::backup_wakes::BackupWakes;
 
 /// How long after its due time a backup may begin and still belong to that run. PVE's scheduler
 /// runs once a minute and staggers jobs with the same start time.
@@ -52,6 +54,8 @@ pub struct Backups {
     /// had the same schedule.
     pub last_due: BTreeMap<String, Timestamp>,
     pub results: BTreeMap<String, JobResult>,
+    #[serde(skip_serializing_if = "BackupWakes::is_empty")]
+    pub wakes: BackupWakes,
 }
 
 /// A time at which a job was to begin.
@@ -155,6 +159,10 @@ impl Backups {
             self.results.remove(&old.id);
         }
 
+        if new.is_none_or(|new| new.whose != old.whose || new.storage != old.storage) {
+            self.wakes.outdate_job(&old.id, None);
+        }
+
         let Some(due) = old.next_run else { return };
         let Some(new) = new.filter(|new| new.schedule == old.schedule) else {
             // The run that the old schedule has announced will not begin any more.
@@ -185,11 +193,42 @@ impl Backups {
         storages: &BTreeSet<String>,
     ) {
         let backup = RunningBackup { host: host.clone(), started, storages: storages.clone() };
+        for (job, _) in self.runs_of(&backup) {
+            self.wakes.job_began(host, job);
+        }
         self.running.insert(upid.to_owned(), backup);
 
         for slot in self.slots.iter_mut().filter(|slot| slot.fits(host, started)) {
             slot.tasks.insert(upid.to_owned());
         }
+    }
+
+    /// A backup has ended, and `how` is its exit status or the reason why that is unknown.
+    pub(super) fn ended(&mut self, upid: &str, how: &str) {
+        let Some(backup) = self.running.remove(upid) else { return };
+        if !is_success(how) {
+            for (job, _) in self.runs_of(&backup) {
+                self.wakes.outdate_job(&job, Some(&backup.host));
+            }
+        }
+    }
+
+    /// Whether `job` has backed up the guests of `host`, and that host has not been in use since.
+    pub fn is_up_to_date(&self, host: &HostName, job: &str) -> bool {
+        let running = self.running.values().filter(|backup| backup.host == *host);
+        self.wakes.is_up_to_date(host, job)
+            && running.flat_map(|backup| self.runs_of(backup)).all(|(id, _)| id != job)
+    }
+
+    /// The hosts that the jobs need, by the storage that they write to.
+    pub fn needed_hosts(&self) -> BTreeMap<&str, BTreeSet<&HostName>> {
+        let mut needed: BTreeMap<&str, BTreeSet<&HostName>> = BTreeMap::new();
+        for job in &self.jobs {
+            let Some(storage) = &job.storage else { continue };
+            let hosts = self.wakes.needed_by(&job.id).map(|(host, _)| host);
+            needed.entry(storage).or_default().extend(hosts);
+        }
+        needed
     }
 
     pub(super) fn mark_begun(&mut self, job: &str, due: Timestamp) {
@@ -247,14 +286,15 @@ impl Backups {
     }
 
     /// Every run that is due or in progress, as the policies' windows need them. `spared_by` names
-    /// the hosts that a job needs nothing of.
+    /// the hosts that the run of a job at that time needs nothing of.
     pub fn runs(
         &self,
         now: Timestamp,
-        spared_by: impl Fn(&BackupJob) -> BTreeSet<HostName>,
+        spared_by: impl Fn(&BackupJob, Timestamp) -> BTreeSet<HostName>,
     ) -> Vec<BackupRun> {
         let job_of = |slot: &BackupSlot| self.jobs.iter().find(|job| job.id == slot.job);
-        let spares = |slot: &BackupSlot| job_of(slot).map(&spared_by).unwrap_or_default();
+        let spares =
+            |slot: &BackupSlot| job_of(slot).map(|job| spared_by(job, slot.at)).unwrap_or_default();
 
         let is_awaited = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
         let mut runs: Vec<_> = self
@@ -268,6 +308,11 @@ impl Backups {
                     .filter(|job| job.next_run == Some(slot.at))
                     .map(|job| job.schedule.clone()),
                 spares: spares(slot),
+                upkeep_for: self
+                    .wakes
+                    .needed_by(&slot.job)
+                    .map(|(host, users)| (host.clone(), users.clone()))
+                    .collect(),
             })
             .collect();
 
@@ -343,7 +388,7 @@ mod tests {
     fn describe(backups: &Backups, now: &str) -> Vec<String> {
         let time = |at: Timestamp| at.strftime("%H:%M").to_string();
         backups
-            .runs(at(now), |_| BTreeSet::new())
+            .runs(at(now), |_, _| BTreeSet::new())
             .into_iter()
             .map(|run| match run.stage {
                 BackupStage::Due(at) => format!("{} due {}", run.storage, time(at)),

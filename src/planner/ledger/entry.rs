@@ -773,6 +773,15 @@ pub enum Entry {
         upid: String,
         how: String,
     },
+    /// These backup jobs need the host, which `upkeep` may therefore wake for them.
+    BackupNeedsChanged {
+        host: HostName,
+        jobs: super::backup_wakes::JobNeeds,
+    },
+    /// The host is in use, so its guests may differ from their last backup.
+    UsedSinceBackup {
+        host: HostName,
+    },
     /// More is known about the last run of a backup job.
     BackupJudged {
         job: String,

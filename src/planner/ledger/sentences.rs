@@ -254,6 +254,8 @@ impl fmt::Display for Entry {
             Entry::BackupJobs { jobs } => backups::next_runs(jobs),
             Entry::BackupBegan { host, storages, .. } => backups::began(host, storages),
             Entry::BackupOver { host, how, .. } => backups::ended(host, how),
+            Entry::BackupNeedsChanged { host, jobs } => backups::needs_changed(host, jobs),
+            Entry::UsedSinceBackup { host } => format!("{host} is in use after its last backup"),
             Entry::BackupJudged { job, result } => backups::result(job, result),
             Entry::GuestResumedForBackup { guest, job, .. } => backups::guest_resumed(*guest, job),
             Entry::GuestKeptAfterBackup { guest } => backups::guest_kept(*guest),

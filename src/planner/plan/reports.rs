@@ -1,6 +1,7 @@
 //! What the owner is told about the plan. Nothing here requests anything.
 
 pub(super) mod backup_hosts;
+pub(super) mod backup_wakes;
 pub(super) mod ceph;
 pub mod checks;
 pub(super) mod guest_use;

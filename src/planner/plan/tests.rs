@@ -102,6 +102,7 @@ fn policy(rng: &mut Rng) -> Policy {
         hosts,
         guests,
         rules,
+        upkeep_backups: Vec::new(),
         rule_files: Default::default(),
         quorum,
         accepted: Vec::new(),

@@ -89,8 +89,12 @@ fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWind
 }
 
 fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
+    let is_upkeep = facts.policy.upkeep_backups.iter().any(|rule| rule.name == policy);
     let (source, sentence) = if opening.opens <= facts.now {
-        (ReasonSource::Window, coded!(REASONS, "window", policy))
+        let (code, _) = coded!(REASONS, "window", policy);
+        (ReasonSource::Window, (code, facts.policy.title_of(policy)))
+    } else if is_upkeep {
+        (ReasonSource::Ahead, coded!(REASONS, "ahead/upkeep", upkeep = policy))
     } else {
         (ReasonSource::Ahead, coded!(REASONS, "ahead", policy))
     };

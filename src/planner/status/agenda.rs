@@ -119,12 +119,6 @@ fn on_demand_sentences(policy: &Policy, name: &HostName, host: &HostSettings) ->
     for rule in policy.rules().iter().filter(|rule| rule.hosts.contains(name)) {
         sentences.extend(signal_sentences(rule));
     }
-    if host.upkeep {
-        sentences.push(
-            "it is woken at night when a ZFS scrub or the renewal of its certificate is due"
-                .to_owned(),
-        );
-    }
 
     sentences
 }
@@ -359,7 +353,7 @@ impl Agenda {
         let backups = with_later_runs(policy, backups, from, end);
 
         let mut list = WindowList { windows: Vec::new(), end, max_len: WINDOWS_AT_MOST };
-        for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
+        for rule in policy.rules_with_upkeep().filter(|rule| rule.when.is_none()) {
             // Take one window more than the list can hold: its opening is the time at which the
             // list is cut.
             let run: Vec<_> =

@@ -19,7 +19,7 @@ pub(super) fn with_later_runs(
     from: Timestamp,
     end: Timestamp,
 ) -> Vec<BackupRun> {
-    let later = runs.iter().flat_map(|next| later_runs(next, policy.zone(), from, end));
+    let later = runs.iter().flat_map(|next| later_runs(next, policy, from, end));
     runs.iter().cloned().chain(later).collect()
 }
 

@@ -394,7 +394,10 @@ impl Preview<'_> {
         }
 
         let has_storage = job.storage.as_ref().is_some_and(|storage| {
-            facts.policy.is_on_for_backups(host, storage) || self.storages().contains(&storage)
+            facts.policy.is_on_for_backups(host, storage)
+                || (facts.policy.leaves_to_upkeep(host, storage)
+                    && ledger.backups.wakes.needed_by(&job.id).any(|(needed, _)| needed == host))
+                || self.storages().contains(&storage)
         });
         let runs_on_host = job.node.as_ref().is_none_or(|node| node == host);
         let has_guests = facts.guests_on(host).any(|guest| {
@@ -410,14 +413,12 @@ impl Preview<'_> {
         let schedule = Some(job.schedule.clone());
         let run = BackupRun { schedule, ..BackupRun::new("", BackupStage::Due(next)) };
         let just_before = self.from - Duration::from_secs(1);
-        let later = later_runs(
-            &run,
-            self.facts.policy.zone(),
-            just_before,
-            self.until + BACKUPS_AFFECTED_WITHIN,
-        )
-        .into_iter()
-        .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
+        let later =
+            later_runs(&run, self.facts.policy, just_before, self.until + BACKUPS_AFFECTED_WITHIN)
+                .into_iter()
+                .filter_map(
+                    |run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None },
+                );
 
         let is_missed = |at: &Timestamp| {
             self.from <= *at && is_not_ready(self.facts, self.host, self.until, *at)

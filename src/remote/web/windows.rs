@@ -92,7 +92,7 @@ fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
 
 /// Whether the window is only for a backup, which gives it no end.
 pub(super) fn is_for_backups(ctx: &PageContext<'_>, window: &WindowView) -> bool {
-    let mut rules = ctx.published.policy.iter().flat_map(|policy| policy.rules());
+    let mut rules = ctx.published.policy.iter().flat_map(|policy| policy.rules_with_upkeep());
     window.closes.is_none()
         && rules.any(|rule| rule.name == window.policy && rule.for_backups.is_some())
 }

@@ -51,12 +51,14 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::PoolNeeds { .. }
         | Entry::PoolSpares { .. }
         | Entry::UpkeepTried { .. }
+        | Entry::UsedSinceBackup { .. }
         | Entry::UseChanged { .. } => true,
         Entry::VotersChosen { hosts, called } => hosts.is_empty() || !called.is_empty(),
 
         // Facts about the cluster.
         Entry::BackupDefaultsSeen { .. }
         | Entry::BackupJobs { .. }
+        | Entry::BackupNeedsChanged { .. }
         | Entry::CephSeen { .. }
         | Entry::ConfigVersion { .. }
         | Entry::DeviceSeen { .. }

@@ -163,7 +163,8 @@ impl Outcomes<'_> {
             .filter(|task| task.kind == TaskKind::Backup && task.host == *host)
             .min_by_key(|task| task.started)?;
 
-        let wakes_for_backups = self.policy.rules().iter().any(|rule| rule.for_backups.is_some());
+        let wakes_for_backups =
+            self.policy.rules_with_upkeep().any(|rule| rule.for_backups.is_some());
         if !view.may_sleep() && !wakes_for_backups {
             return None;
         }

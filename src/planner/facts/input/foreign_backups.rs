@@ -11,6 +11,7 @@ use spot_policy::Policy;
 
 use super::dependencies::Dependencies;
 use super::storage_servers::StorageServers;
+use super::upkeep_runs::UpkeepRun;
 use crate::ledger::Ledger;
 
 /// The storage that PVE creates on each host's own disk.
@@ -27,7 +28,10 @@ pub struct ForeignBackups<'a> {
 impl<'a> ForeignBackups<'a> {
     /// PVE's backups that are due or running, each with the hosts that it spares.
     pub fn runs(self, now: Timestamp) -> Vec<BackupRun> {
-        self.ledger.backups.runs(now, |job| self.spared_by(job))
+        let ForeignBackups { policy, ledger, .. } = self;
+        ledger.backups.runs(now, |job, at| {
+            &self.spared_by(job) | &UpkeepRun { policy, ledger, job, now, at }.spared()
+        })
     }
 
     /// The hosts that may sleep through `job`, although their policy wakes them for backups to its

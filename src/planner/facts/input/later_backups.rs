@@ -6,25 +6,42 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::calendar_event::CalendarEvent;
-use spot_model::{BackupRun, BackupStage};
+use spot_model::{BackupRun, BackupStage, HostName};
+use spot_policy::Policy;
 
 /// Enough for a nightly job in the longest agenda.
 const RUNS_AT_MOST: usize = 400;
 
-/// The runs after this one that begin between `from` and `end`.
+/// The runs after this one that begin between `from` and `end`. Each spares the hosts that `upkeep`
+/// will not wake for it, unless somebody uses them outside their windows.
 pub fn later_runs(
     run: &BackupRun,
-    zone: Option<&TimeZone>,
+    policy: &Policy,
     from: Timestamp,
     end: Timestamp,
 ) -> Vec<BackupRun> {
-    let Some((next, event, zone)) = calendar(run, zone) else { return Vec::new() };
-    event
-        .runs_after(next.max(from), &zone)
-        .take_while(|at| *at < end)
-        .take(RUNS_AT_MOST)
-        .map(|at| repeated(run, at))
-        .collect()
+    let Some((next, event, zone)) = calendar(run, policy.zone()) else { return Vec::new() };
+
+    let mut previous = next;
+    let later_run = |at: Timestamp| {
+        let mut later = repeated(run, at);
+        for (host, users) in &run.upkeep_for {
+            let backs_up = |user: &HostName| {
+                policy.is_on_between(user, previous, at)
+                    || policy.is_on_for_backups(user, &run.storage)
+            };
+            if users.iter().any(backs_up) {
+                later.spares.remove(host);
+            } else if policy.leaves_to_upkeep(host, &run.storage) {
+                later.spares.insert(host.clone());
+            }
+        }
+        previous = at;
+        later
+    };
+
+    let times = event.runs_after(next.max(from), &zone).take_while(|at| *at < end);
+    times.take(RUNS_AT_MOST).map(later_run).collect()
 }
 
 /// The first run of the same job `after` that time, unless that is `run` itself.
@@ -64,7 +81,7 @@ mod tests {
 
     #[test]
     fn later_runs_follow_a_schedule_that_explains_the_next_one() {
-        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        let berlin = Policy { zone: TimeZone::get("Europe/Berlin").ok(), ..Policy::default() };
         // A Monday.
         let from: Timestamp = "2026-11-23T12:00:00Z".parse().unwrap();
         for (schedule, next, later) in [
@@ -79,7 +96,7 @@ mod tests {
         ] {
             let stage = BackupStage::Due(next.parse().unwrap());
             let run = BackupRun { schedule: Some(schedule.into()), ..BackupRun::new("pbs", stage) };
-            let runs = later_runs(&run, Some(&berlin), from, from + Duration::from_hours(14 * 24));
+            let runs = later_runs(&run, &berlin, from, from + Duration::from_hours(14 * 24));
             assert_eq!(runs.len(), later, "{schedule} {next}");
         }
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use spot_model::{BackupDefaults, BackupJob, BackupTarget, HostName, Vmid};
 
 use crate::ledger::backup_results::JobResult;
+use crate::ledger::backup_wakes::JobNeeds;
 use crate::ledger::backups::HOST_OUT_OF_REACH;
 
 pub(super) fn defaults(host: &HostName, defaults: &BackupDefaults) -> String {
@@ -68,4 +69,12 @@ pub(super) fn guest_restarted(guest: Vmid) -> String {
         "guest {guest} was stopped during a backup with a hook script, so its start counts \
          as a restart"
     )
+}
+
+pub(super) fn needs_changed(host: &HostName, jobs: &JobNeeds) -> String {
+    if jobs.is_empty() {
+        format!("{host} no longer needs a wake for any backup job")
+    } else {
+        format!("these backup jobs need {host}: {}", spot_messages::list(jobs.keys()))
+    }
 }

@@ -332,7 +332,8 @@ pub fn is_overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &HostSetting
 /// must have been read before that. It is read again afterwards, because the owner may have
 /// rescheduled it meanwhile.
 fn read_backup_jobs(ctx: &PlanContext<'_>) {
-    let policy_awaits_backups = ctx.policy.rules().iter().any(|rule| rule.for_backups.is_some());
+    let policy_awaits_backups =
+        ctx.policy.rules_with_upkeep().any(|rule| rule.for_backups.is_some());
     let jobs = &ctx.ledger.backups.jobs;
     let is_due = |job: &BackupJob| job.enabled && job.next_run.is_some_and(|at| at < ctx.now);
     if jobs.iter().any(is_due) && ctx.seen.gap(&Question::BackupJobs).is_none() {

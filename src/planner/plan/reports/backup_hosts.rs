@@ -7,6 +7,7 @@ use spot_policy::Policy;
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
+use crate::facts::input::upkeep_runs::UpkeepRun;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::plan::outlook::own_hours::{OwnReason, own_reasons};
@@ -19,7 +20,8 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
         return false;
     }
 
-    let is_backup_machine = is_on_for(ctx, host, job) && ctx.seen.is_machine(host);
+    let is_backup_machine =
+        ctx.policy.is_on_for_backups(host, storage) && ctx.seen.is_machine(host);
     is_backup_machine
         || ctx.storage_servers.is_on_host(host, storage)
         || servers_of(ctx, storage)
@@ -39,12 +41,24 @@ pub(super) fn servers_of<'a>(
 /// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.
 pub(super) fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_down_already = !guest.phase.may_be_up();
-    is_down_already || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
+    // This is known without its configuration, which is read only shortly before a sleep.
+    let has_no_other_host = guest.may_sleep_with_host()
+        && guest.preferred_hosts().iter().all(|host| *host == guest.host);
+    is_down_already
+        || has_no_other_host
+        || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
 }
 
-/// Whether a policy with `for_backups` has `host` on for a job.
-pub(super) fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+/// Whether `for_backups` or `upkeep` wants `host` on for the run of a job at this time.
+pub(super) fn is_on_for(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> bool {
+    let run = UpkeepRun { policy: ctx.policy, ledger: ctx.ledger, job, now: ctx.now, at };
     job.storage.as_ref().is_some_and(|storage| ctx.policy.is_on_for_backups(host, storage))
+        || run.needs(host)
 }
 
 /// Whether `host` will be on at this time by its tier, a window or its vote.

@@ -163,13 +163,20 @@ impl<'a> Run<'a> {
 
     /// The hosts that take part, if `spot` switches one of them or a storage of the job.
     fn hosts(self) -> BTreeMap<HostName, HostResult> {
-        let hosts = self.ctx.seen.hosts.keys().filter(|host| self.covers(host));
+        let hosts =
+            self.ctx.seen.hosts.keys().filter(|host| self.covers(host) && !self.skips(host));
         let is_watched =
             hosts.clone().any(|host| self.ctx.may_sleep(host)) || !self.servers().is_empty();
         if !is_watched {
             return BTreeMap::new();
         }
         hosts.map(|host| (host.clone(), HostResult::Pending)).collect()
+    }
+
+    /// Whether `host` sleeps through this run, because nothing has changed since its last backup.
+    fn skips(self, host: &HostName) -> bool {
+        let Run { ctx, job, due } = self;
+        is_off_since(ctx, host, due) && ctx.ledger.backups.is_up_to_date(host, &job.id)
     }
 
     fn covers(self, host: &HostName) -> bool {

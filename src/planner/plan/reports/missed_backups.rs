@@ -10,20 +10,20 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
 use super::backup_hosts::{
     has_window_at, is_on_at, is_on_for, servers_of, sleeps_with_host, sleeps_with_storage,
 };
+use super::backup_wakes::{BackupNeed, needs};
 use super::immobile_guests::for_guest;
 use super::quiet_hours::prevent_wake;
-use super::repeated_backups::{is_repeated_on, server_off_at_boot, with_existing_policy};
 use crate::facts::backups::backup_needs::servers_for;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::paused;
-use crate::facts::storages::served::{awaits_hook, served};
+use crate::facts::storages::served::awaits_hook;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
@@ -101,7 +101,10 @@ fn missed_on_host(
     }
 
     let asleep = if sleeps_through(ctx, voters, host, job) {
-        missed_without(ctx, voters, host, job, at)
+        // `upkeep` lets a host sleep through a run only if that costs nothing.
+        let storage = job.storage.as_ref();
+        let is_skipped = storage.is_some_and(|storage| ctx.policy.leaves_to_upkeep(host, storage));
+        if is_skipped { None } else { missed_without(ctx, voters, host, job, at) }
     } else {
         missed_in_quiet_hours(ctx, voters, host, job, at)
     };
@@ -121,9 +124,45 @@ fn missed_without(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    server_asleep(ctx, host, job, at)
-        .or_else(|| guests_asleep(ctx, voters, host, job, at))
-        .or_else(|| disks_asleep(ctx, voters, host, job, at))
+    let (id, time) = (&job.id, format!("{at:.0}"));
+    let describe = |need| {
+        Some(match need {
+            BackupNeed::Storage => {
+                let storage = job.storage.as_ref()?;
+                blocked!(MACHINES, "backup_missed", host, job = id, time, storage)
+            }
+            BackupNeed::Guests { guests, late_server } => {
+                let guests = guests.into_iter().map(with_name).collect::<Vec<_>>().join(", ");
+                match late_server {
+                    Some(server) => {
+                        blocked!("backup_missed/repeated", host, job = id, time, server, guests)
+                    }
+                    None => blocked!("backup_missed", host, job = id, at = time, guests),
+                }
+            }
+            BackupNeed::Disk { on, .. } if sleeps_through(ctx, voters, &on, job) => return None,
+            BackupNeed::Disk { storage, guest, .. } => {
+                blocked!(
+                    "backup_missed/disks",
+                    host,
+                    served = storage,
+                    job = id,
+                    time,
+                    stopped = guest
+                )
+            }
+        })
+    };
+    let missed = needs(ctx, voters, host, job, at).into_iter().find_map(describe)?;
+
+    let settings = ctx.policy.host(host)?;
+    Some(if job.storage.is_none() {
+        missed.remedy(phrase!(CAUSES, "remedy/backup_to_storage", host, job = id))
+    } else if settings.can_wake() {
+        missed.remedy(phrase!(CAUSES, "remedy/backup_upkeep", host, job = id))
+    } else {
+        missed
+    })
 }
 
 /// A run that needs `host`, for which its schedule would wake it but for its quiet hours.
@@ -257,15 +296,21 @@ pub(super) fn relies_on(
     }
 
     let covered = |guest: Guest<'_>| {
-        !job.repeats
+        (!job.repeats || is_needed_for_own_guests(ctx, host, job))
             && job.covers(host, guest.vmid, guest.pool.as_deref())
             && sleeps_with_host(ctx, guest)
     };
-    let is_scheduled = is_on_for(ctx, host, job) || has_window_at(ctx.policy, host, at);
+    let is_scheduled = is_on_for(ctx, host, job, at) || has_window_at(ctx.policy, host, at);
     if !is_scheduled {
         return false;
     }
     sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered)
+}
+
+/// Whether `upkeep` wakes `host` for the backup of its guests, even if PVE would repeat that.
+fn is_needed_for_own_guests(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+    let mut needed = ctx.ledger.backups.wakes.needed_by(&job.id);
+    needed.any(|(needed, users)| needed == host && users.contains(host))
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.
@@ -444,9 +489,10 @@ pub fn sleeps_through(
     job: &BackupJob,
 ) -> bool {
     !is_set_aside_and_on(ctx, host)
-        && !is_on_for(ctx, host, job)
         && job.next_run.is_none_or(|at| {
-            !is_on_at(ctx.policy, voters, host, at) && !is_leased_at(ctx, voters, host, at)
+            !is_on_for(ctx, host, job, at)
+                && !is_on_at(ctx.policy, voters, host, at)
+                && !is_leased_at(ctx, voters, host, at)
         })
 }
 
@@ -478,89 +524,6 @@ pub fn leased_for_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> Vec<(H
     leased
 }
 
-/// A job that fails because `host`, or a guest that sleeps with it, serves its storage.
-fn server_asleep(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> Option<Blocked> {
-    let storage = job.storage.as_ref()?;
-    if !sleeps_with_storage(ctx, host, job) {
-        return None;
-    }
-    let time = format!("{at:.0}");
-    Some(blocked!(MACHINES, "backup_missed", host, job = job.id, time, storage))
-}
-
-/// A job that fails because a stopped guest of another host has a disk on a storage of `host`. A
-/// guest that runs would keep `host` on.
-fn disks_asleep(
-    ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> Option<Blocked> {
-    let mut storages = served(ctx, host).into_iter().filter(|storage| {
-        !storage.is_always_needed && !sleeps_through(ctx, voters, storage.host, job)
-    });
-
-    let (served, stopped) = storages.find_map(|storage| {
-        let is_on_it = |guest: &Guest<'_>| {
-            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(storage.name))
-        };
-        let users: Vec<_> = ctx.guests_on(storage.host).filter(is_on_it).collect();
-        if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
-            return None;
-        }
-
-        let stopped = users.into_iter().find(|guest| {
-            let config = guest.facts(ctx.seen);
-            job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
-                && !guest.record.should_run()
-                && config.is_some_and(|config| config.needed_for_backup.contains(storage.name))
-        })?;
-        Some((storage.name, stopped.vmid))
-    })?;
-
-    let storage = job.storage.as_deref().unwrap_or("STORAGE");
-    let time = format!("{at:.0}");
-    Some(blocked!("backup_missed/disks", host, served, job = job.id, time, stopped, storage))
-}
-
-/// The guests of `host` that a job skips because `host` is off at that time, unless PVE makes up
-/// for that after its next boot.
-fn guests_asleep(
-    ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> Option<Blocked> {
-    let skipped: Vec<String> = ctx
-        .guests_on(host)
-        .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
-        .filter(|guest| sleeps_with_host(ctx, *guest))
-        .map(with_name)
-        .collect();
-    if skipped.is_empty() {
-        return None;
-    }
-
-    let storage = job.storage.as_deref().unwrap_or("STORAGE");
-    let time = format!("{at:.0}");
-    let guests = skipped.join(", ");
-    if !is_repeated_on(ctx.policy, host, job) {
-        return Some(blocked!("backup_missed", host, job = job.id, at = time, guests, storage));
-    }
-
-    let server = server_off_at_boot(ctx, voters, host, job, at)?;
-    let missed =
-        blocked!("backup_missed/repeated", host, job = job.id, time, server, guests, storage);
-    Some(with_existing_policy(ctx.policy, host, job, missed))
-}
-
 /// `104 (nas)`, or only the number if the name is not known.
 fn with_name(guest: Guest<'_>) -> String {
     let vmid = guest.vmid;
@@ -576,12 +539,13 @@ mod tests {
     use spot_policy::text::{PolicyFile, read};
 
     use super::*;
+    use crate::plan::reports::repeated_backups::is_repeated_on;
 
     const POLICY: &str = "
 timezone: UTC
 hosts:
   small: { tier: low }
-  big: { tier: medium, mac: 'a8:a1:59:00:00:01' }
+  big: { tier: medium, mac: 'a8:a1:59:00:00:01', upkeep: false }
 guests:
   - { match: { vmid: [104] }, prefer: [big], otherwise: shutdown }
 policies:

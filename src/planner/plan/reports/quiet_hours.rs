@@ -55,12 +55,12 @@ pub(super) fn prevent_wake(
     true
 }
 
-/// How long before each run of `job` the policy wants `host` on; `None` if not for this job.
+/// How long before each run of `job` a `for_backups` wants `host` on; `None` if not for this job.
 fn time_before(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Duration> {
     ctx.policy
-        .backups(host)
-        .filter(|(_, wanted)| job.storage.as_ref() == Some(&wanted.storage))
-        .map(|(_, wanted)| wanted.before)
+        .written_backups(host)
+        .filter(|wanted| job.storage.as_ref() == Some(&wanted.storage))
+        .map(|wanted| wanted.before)
         .max()
 }
 

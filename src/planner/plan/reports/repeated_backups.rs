@@ -6,15 +6,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::phrase;
 use spot_model::{BackupJob, HostName};
 use spot_policy::Policy;
 
 use super::backup_hosts::{is_on_at, servers_of, sleeps_with_storage};
 use super::quiet_hours::first_opening;
+use crate::facts::Guest;
 use crate::facts::input::storage_servers::Server;
 use crate::facts::storages::boot_order::awaited_by;
-use crate::facts::{Blocked, Guest};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 
@@ -70,27 +69,4 @@ pub(super) fn server_off_at_boot(
     hosts.find(|server| !is_on(server)).map(HostName::to_string).or_else(|| {
         guests.find(|server| !runs(*server)).map(|server| format!("guest {}", server.vmid))
     })
-}
-
-/// Makes `problem` advise adding `host` to the policy that wakes other hosts for `job`, if there is
-/// one that does nothing else.
-pub(super) fn with_existing_policy(
-    policy: &Policy,
-    host: &HostName,
-    job: &BackupJob,
-    problem: Blocked,
-) -> Blocked {
-    let rule = policy.rules().iter().find(|rule| {
-        let storage = rule.for_backups.as_ref().map(|backups| &backups.storage);
-        let has_other_purpose =
-            !rule.run.is_empty() || rule.when.is_some() || rule.when_full.is_some();
-        storage == job.storage.as_ref() && !has_other_purpose
-    });
-
-    match rule {
-        Some(rule) => {
-            problem.remedy(phrase!(CAUSES, "remedy/add_to_backups", host, policy = rule.name))
-        }
-        None => problem,
-    }
 }

@@ -215,7 +215,7 @@ fn prevention(settings: &HostSettings) -> String {
     if settings.upkeep {
         "; quiet hours, a time off or a freeze keep spot from waking the host for upkeep".to_owned()
     } else {
-        "; with `upkeep: true` in its policy, spot wakes the host for scrubs and renewals"
+        "; without `upkeep: false` in its policy, spot wakes the host for scrubs and renewals"
             .to_owned()
     }
 }

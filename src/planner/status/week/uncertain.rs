@@ -25,6 +25,8 @@ use crate::status::{BlockView, HostView, Published, StateCode, Status};
 
 pub(super) const KEPT_BY_MIN_ON: &str = "its `min_on` keeps it on";
 
+/// A day, also one on which the clocks change.
+const POSSIBLE_BACKUP_EVERY: Duration = Duration::from_hours(23);
 const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
 /// PVE's timers for scrubs and renewals have done their work this long after midnight.
 const UPKEEP_NIGHT: Duration = Duration::from_mins(6 * 60 + 15);
@@ -40,7 +42,7 @@ pub(super) fn add_from_policy(
     times: &Range<Timestamp>,
 ) {
     let times = &(times.start..times.end.checked_add(outlook.foresight()).unwrap_or(times.end));
-    for rule in policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
+    for rule in policy.rules_with_upkeep().filter(|rule| rule.hosts.contains(host)) {
         let terms = ScheduleTerms::of(rule);
         match terms.windows {
             WindowCertainty::Certain => {}
@@ -57,8 +59,12 @@ pub(super) fn add_from_policy(
 
         if let Some(jobs) = terms.backups {
             let lead = outlook.backup_leads.get(&rule.name).copied();
-            let stays =
-                backup_windows(policy, rule, jobs, &BackupRun::needing(host, backups), times);
+            let runs = with_later_runs(policy, backups, times.start, times.end);
+            let mut stays =
+                backup_windows(policy, rule, jobs, &BackupRun::needing(host, &runs), times);
+            if policy.leaves_to_upkeep(host, &jobs.storage) {
+                stays.extend(possible_backups(outlook, rule, host, &runs));
+            }
             outlook.stays.extend(stays.into_iter().map(|stay| ForeseenStay { lead, ..stay }));
         }
     }
@@ -294,23 +300,66 @@ fn signalled_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay>
     stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST).map(stay).collect()
 }
 
+/// The runs for which `upkeep` wakes `host` only if it, or a host that it serves, is used before.
+/// Those are the first after each of its foreseen stays, and otherwise one a day.
+fn possible_backups(
+    outlook: &HostOutlook,
+    rule: &Rule,
+    host: &HostName,
+    runs: &[BackupRun],
+) -> Vec<ForeseenStay> {
+    let storage = rule.for_backups.as_ref().map(|jobs| &jobs.storage);
+    let mut due: Vec<(Timestamp, bool)> = runs
+        .iter()
+        .filter(|run| Some(&run.storage) == storage && run.upkeep_for.contains_key(host))
+        .filter_map(|run| match run.stage {
+            BackupStage::Due(at) => Some((at, run.spares.contains(host))),
+            BackupStage::Running { .. } | BackupStage::Ended { .. } => None,
+        })
+        .collect();
+    due.sort();
+
+    let mut stays = Vec::new();
+    let mut last_shown: Option<Timestamp> = None;
+    let mut previous = Timestamp::MIN;
+    for (at, is_spared) in due {
+        let follows_stay =
+            outlook.stays.iter().any(|stay| stay.from <= at && previous < stay.latest_end);
+        let is_first_of_day = last_shown.is_none_or(|shown| shown + POSSIBLE_BACKUP_EVERY <= at);
+        previous = at;
+
+        if !is_spared {
+            last_shown = Some(at);
+        } else if follows_stay || is_first_of_day {
+            last_shown = Some(at);
+            stays.push(ForeseenStay {
+                latest_end: at + ASSUMED_BACKUP,
+                sentence: rule.name.clone(),
+                trust: Trust::KeepsVote,
+                ..open_window(rule, at)
+            });
+        }
+    }
+    stays
+}
+
 /// The windows of a rule that end with a backup.
 fn backup_windows(
     policy: &Policy,
     rule: &Rule,
     jobs: &ForBackups,
-    backups: &[BackupRun],
+    runs: &[BackupRun],
     times: &Range<Timestamp>,
 ) -> Vec<ForeseenStay> {
     let stay = |Opening { opens, closes }| ForeseenStay {
+        sentence: policy.title_of(&rule.name),
         earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
         latest_end: closes.unwrap_or(times.start.max(opens + jobs.before) + ASSUMED_BACKUP),
         trust: Trust::KeepsVote,
         ..open_window(rule, opens)
     };
 
-    let runs = with_later_runs(policy, backups, times.start, times.end);
-    for_backups(jobs, &runs, times.start, times.end)
+    for_backups(jobs, runs, times.start, times.end)
         .into_iter()
         .take(STAYS_AT_MOST)
         .map(stay)

@@ -1,0 +1,67 @@
+//! Which hosts the backup jobs need, and which hosts have not changed since their last backup.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use spot_model::HostName;
+
+/// For each job that needs one host: the hosts whose backup needs it. It is among them itself if
+/// the job covers guests that sleep with it.
+pub type JobNeeds = BTreeMap<String, BTreeSet<HostName>>;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BackupWakes {
+    needs: BTreeMap<HostName, JobNeeds>,
+    /// The jobs that have begun on each host since it was last in use, and have not failed.
+    up_to_date: BTreeMap<HostName, BTreeSet<String>>,
+}
+
+impl BackupWakes {
+    pub fn is_empty(&self) -> bool {
+        *self == BackupWakes::default()
+    }
+
+    pub fn needs_of(&self, host: &HostName) -> Option<&JobNeeds> {
+        self.needs.get(host)
+    }
+
+    /// The hosts that `job` needs, each with the hosts whose backup needs it.
+    pub fn needed_by(&self, job: &str) -> impl Iterator<Item = (&HostName, &BTreeSet<HostName>)> {
+        self.needs.iter().filter_map(move |(host, jobs)| Some((host, jobs.get(job)?)))
+    }
+
+    pub fn has_any_up_to_date(&self, host: &HostName) -> bool {
+        self.up_to_date.contains_key(host)
+    }
+
+    pub(super) fn is_up_to_date(&self, host: &HostName, job: &str) -> bool {
+        self.up_to_date.get(host).is_some_and(|jobs| jobs.contains(job))
+    }
+
+    pub(super) fn set_needs(&mut self, host: &HostName, jobs: &JobNeeds) {
+        self.needs.insert(host.clone(), jobs.clone());
+        self.needs.retain(|_, jobs| !jobs.is_empty());
+    }
+
+    pub(super) fn job_began(&mut self, host: &HostName, job: String) {
+        // Other hosts are never woken by this record.
+        if self.needs.get(host).is_some_and(|jobs| jobs.contains_key(&job)) {
+            self.up_to_date.entry(host.clone()).or_default().insert(job);
+        }
+    }
+
+    pub(super) fn outdate_host(&mut self, host: &HostName) {
+        self.up_to_date.remove(host);
+    }
+
+    /// Forgets the last run of `job`: on one `host`, or else everywhere.
+    pub(super) fn outdate_job(&mut self, job: &str, host: Option<&HostName>) {
+        self.up_to_date.retain(|on, jobs| {
+            if host.is_none_or(|host| host == on) {
+                jobs.remove(job);
+            }
+            !jobs.is_empty()
+        });
+    }
+}

@@ -1,0 +1,182 @@
+//! Whether a backup job needs a host that may sleep, and whether that host has been in use since its
+//! last backup. Both are journaled, and the wakes of `upkeep`, the forecast and the warnings follow
+//! from them.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_messages::{BlockCode, ReasonCode};
+use spot_model::{BackupJob, HostName, Vmid};
+
+use super::backup_hosts::{servers_of, sleeps_with_host, sleeps_with_storage};
+use super::repeated_backups::{is_repeated_on, server_off_at_boot};
+use crate::facts::storages::served::served;
+use crate::facts::{Blocked, Guest};
+use crate::ledger::Entry;
+use crate::ledger::backup_wakes::JobNeeds;
+use crate::plan::context::PlanContext;
+use crate::plan::outlook::VoteOutlook;
+use crate::reasons::{Reason, ReasonSource};
+
+/// One reason why a run of a job is missed while a host is off.
+pub(super) enum BackupNeed<'a> {
+    /// The host, or a guest that sleeps with it, serves the storage of the job.
+    Storage,
+    /// The job covers these guests, which sleep with the host. PVE may repeat the run after the next
+    /// boot, but not without this `late_server`.
+    Guests { guests: Vec<Guest<'a>>, late_server: Option<String> },
+    /// A stopped guest on another host has a disk on this storage of the host.
+    Disk { storage: String, guest: Vmid, on: HostName },
+}
+
+/// Why the run of `job` that is due `at` that time would be missed without `host`.
+pub(super) fn needs<'a>(
+    ctx: &PlanContext<'a>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Vec<BackupNeed<'a>> {
+    let storage = sleeps_with_storage(ctx, host, job).then_some(BackupNeed::Storage);
+    storage
+        .into_iter()
+        .chain(own_guests(ctx, voters, host, job, at))
+        .chain(disks(ctx, host, job))
+        .collect()
+}
+
+fn own_guests<'a>(
+    ctx: &PlanContext<'a>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<BackupNeed<'a>> {
+    let guests: Vec<_> = ctx
+        .guests_on(host)
+        .filter(|guest| is_covered(job, *guest) && sleeps_with_host(ctx, *guest))
+        .collect();
+    if guests.is_empty() {
+        return None;
+    }
+    if !is_repeated_on(ctx.policy, host, job) {
+        return Some(BackupNeed::Guests { guests, late_server: None });
+    }
+
+    // PVE repeats the run while a server among the guests of the same host is still booting.
+    let own_server = servers_of(ctx, job.storage.as_deref().unwrap_or_default())
+        .find(|server| server.host == *host && sleeps_with_host(ctx, *server))
+        .map(|server| format!("guest {}", server.vmid));
+    let late_server = own_server.or_else(|| server_off_at_boot(ctx, voters, host, job, at))?;
+    Some(BackupNeed::Guests { guests, late_server: Some(late_server) })
+}
+
+/// A guest that runs would keep the server of its disks on anyway.
+fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<BackupNeed<'a>> {
+    let mut found = Vec::new();
+    for storage in served(ctx, host).into_iter().filter(|storage| !storage.is_always_needed) {
+        let is_on_it = |guest: &Guest<'_>| {
+            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(storage.name))
+        };
+        let users: Vec<_> = ctx.guests_on(storage.host).filter(is_on_it).collect();
+        if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
+            continue;
+        }
+
+        let stopped = users.into_iter().find(|guest| {
+            let config = guest.facts(ctx.seen);
+            is_covered(job, *guest)
+                && !guest.record.should_run()
+                && config.is_some_and(|config| config.needed_for_backup.contains(storage.name))
+        });
+        found.extend(stopped.map(|guest| BackupNeed::Disk {
+            storage: storage.name.clone(),
+            guest: guest.vmid,
+            on: storage.host.clone(),
+        }));
+    }
+    found
+}
+
+fn is_covered(job: &BackupJob, guest: Guest<'_>) -> bool {
+    job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
+}
+
+/// The jobs for which `upkeep` may wake `host`.
+fn job_needs(ctx: &PlanContext<'_>, voters: &VoteOutlook, host: &HostName) -> JobNeeds {
+    let mut by_job = JobNeeds::new();
+    for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
+        let Some((storage, at)) = job.storage.as_ref().zip(job.next_run) else { continue };
+        if !ctx.policy.leaves_to_upkeep(host, storage) {
+            continue;
+        }
+
+        let mut users = BTreeSet::new();
+        for need in needs(ctx, voters, host, job, at) {
+            match need {
+                BackupNeed::Storage => {
+                    let others =
+                        ctx.guests().filter(|guest| guest.host != *host && is_covered(job, *guest));
+                    users.extend(others.map(|guest| guest.seen.host.clone()));
+                }
+                BackupNeed::Guests { .. } => users.extend([host.clone()]),
+                BackupNeed::Disk { on, .. } => users.extend([on]),
+            }
+        }
+        if !users.is_empty() {
+            by_job.insert(job.id.clone(), users);
+        }
+    }
+    by_job
+}
+
+/// What is new for the journal. `blocked` are the objections of this turn.
+pub fn changes(ctx: &PlanContext<'_>, voters: &VoteOutlook, blocked: &[Blocked]) -> Vec<Entry> {
+    let known = &ctx.ledger.backups.wakes;
+    let mut entries = Vec::new();
+    for host in ctx.policy.hosts().keys() {
+        let jobs = job_needs(ctx, voters, host);
+        if known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs) {
+            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs });
+        }
+        if known.has_any_up_to_date(host) && is_in_use(ctx, host, blocked) {
+            entries.push(Entry::UsedSinceBackup { host: host.clone() });
+        }
+    }
+    entries
+}
+
+/// Whether `host` is on for anything but backups, other upkeep and the waits after them.
+fn is_in_use(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> bool {
+    let record = ctx.ledger.host(host);
+    let is_use = |reason: &Reason| {
+        let is_wait = matches!(
+            reason.source,
+            ReasonSource::Postponed | ReasonSource::Notice | ReasonSource::Fetch
+        );
+        !is_wait && !reason.is_for_backups_or_upkeep() && reason.code != ReasonCode::Ahead
+    };
+    let is_kept_on = |block: &Blocked| {
+        use BlockCode::{
+            BusyWhile, GuestNeeded, GuestStays, ServesGuests, SpotStay, Unproven, VotesShort,
+        };
+        block.host.as_ref() == Some(host)
+            && matches!(
+                block.code,
+                BusyWhile
+                    | GuestNeeded
+                    | GuestStays
+                    | ServesGuests
+                    | SpotStay
+                    | Unproven
+                    | VotesShort
+            )
+    };
+
+    record.member
+        && (ctx.reasons(host).iter().any(is_use)
+            || blocked.iter().any(is_kept_on)
+            || record.hold.is_some()
+            || record.login_since.is_some()
+            || ctx.seen.is_dry_run)
+}
