@@ -9,6 +9,7 @@ mod blocked;
 mod causes;
 mod codes;
 mod commands;
+mod durations;
 mod entries;
 mod machines;
 mod page;
@@ -28,13 +29,13 @@ pub mod web_user;
 mod week;
 
 use std::fmt::Display;
-use std::time::Duration;
 
 pub use advise::ROWS as ADVISE;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
 pub use codes::{BlockCode, ModeCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
+pub use durations::{about, exactly, length};
 pub use entries::EntryKind;
 pub use machines::ROWS as MACHINES;
 pub use page::ROWS as PAGE;
@@ -105,39 +106,6 @@ pub fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
         [only] => only.clone(),
         [first @ .., last] => format!("{} and {last}", first.join(", ")),
     }
-}
-
-/// A rounded duration: `45 s`, `12 min`, `3 h`, `2 days`.
-pub fn about(length: Duration) -> String {
-    match length.as_secs() {
-        seconds @ 0..120 => format!("{seconds} s"),
-        seconds @ 120..7200 => format!("{} min", seconds / 60),
-        seconds @ 7200..172_800 => format!("{} h", seconds / 3600),
-        seconds => format!("{} days", seconds / 86_400),
-    }
-}
-
-/// A duration exact to the minute: `4 h 30 min`, `2 days 6 h`.
-pub fn exactly(length: Duration) -> String {
-    const MINUTES_A_DAY: u64 = 24 * 60;
-
-    if length.as_secs() < 120 {
-        return about(length);
-    }
-
-    // Days and hours are used only if there are at least two: `90 min`, `36 h`.
-    let mut minutes = (length.as_secs() + 30) / 60;
-    let days = if minutes < 2 * MINUTES_A_DAY { 0 } else { minutes / MINUTES_A_DAY };
-    minutes -= days * MINUTES_A_DAY;
-    let hours = if minutes < 120 && days == 0 { 0 } else { minutes / 60 };
-    minutes -= hours * 60;
-
-    let parts: Vec<String> = [(days, "days"), (hours, "h"), (minutes, "min")]
-        .into_iter()
-        .filter(|(number, _)| *number > 0)
-        .map(|(number, unit)| format!("{number} {unit}"))
-        .collect();
-    parts.join(" ")
 }
 
 /// The duration of a wake ahead of a window: `boot 2 min, 3 guests 7 min`.

@@ -6,13 +6,13 @@
 use std::fmt;
 use std::time::Duration;
 
+use spot_messages::length;
 use spot_yaml::yaml::brief;
 
 use super::keys::Notation;
 use super::patterns::defined;
 use super::scalars::{ValueError, decimal, fault};
 use crate::describe::Describe;
-use crate::duration_words::length;
 
 const FORM: &str =
     "write a signal of spot.yaml, a comparison and a value: `builds > 0` or `mains = battery`";

@@ -4,11 +4,10 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use spot_messages::list;
+use spot_messages::{length, list};
 use spot_model::{HostName, Mac};
 
 use super::calendar::{Except, Window};
-use super::duration_words::length;
 
 pub(super) trait Describe {
     /// For an optional value that is not given.

@@ -9,6 +9,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use serde_json::{Map, json};
+use spot_messages::length;
 use spot_model::{HostName, Mac, PACKET, Tier, WolTarget};
 use spot_yaml::reader::{Fields, Located, Position, Reader, either};
 use spot_yaml::yaml::{Value, brief};
@@ -25,7 +26,6 @@ use super::scalars::{self, ValueError};
 use super::windows::WINDOWS;
 use super::{BusyWhen, Inhibitor, MemoryReserve, Serves, WakeAhead};
 use crate::describe::{Describe, Keyword, bracketed, impl_describe};
-use crate::duration_words::length;
 
 section! {
     /// The settings of one host.

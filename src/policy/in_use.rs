@@ -5,6 +5,7 @@ use std::fmt;
 use std::time::Duration;
 
 use serde_json::json;
+use spot_messages::length;
 use spot_yaml::reader::{Located, Reader};
 use spot_yaml::yaml::{Value, brief};
 
@@ -15,7 +16,6 @@ use super::notations::SOME_LENGTH;
 use super::patterns::{BANDWIDTH, SOME_SHARE};
 use super::scalars::{self, ValueError};
 use crate::describe::Describe;
-use crate::duration_words::length;
 
 const CPU_HELP: &str = "write 1 to 100 percent, such as `5%`, or `ignore`";
 const TRAFFIC_HELP: &str =

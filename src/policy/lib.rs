@@ -19,7 +19,6 @@ pub mod crontab;
 mod cross_checks;
 mod describe;
 mod dialects;
-mod duration_words;
 mod frame;
 mod guessed_keys;
 mod guests;

@@ -1,11 +1,10 @@
 //! A named policy in words, for somebody who does not have its file at hand.
 
 use jiff::Zoned;
-use spot_messages::list;
+use spot_messages::{length, list};
 
 use crate::calendar::Window;
 use crate::describe::Describe;
-use crate::duration_words::length;
 use crate::{ForBackups, Rule};
 
 /// More exceptions than this are only counted.

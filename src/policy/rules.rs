@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
+use spot_messages::length;
 use spot_model::{HostName, Hours};
 use spot_yaml::reader::{Fields, Located, Position, Reader};
 
@@ -16,7 +17,6 @@ use super::patterns::{dates, defined, one_or_more, with};
 use super::scalars;
 use super::windows::RUN;
 use crate::describe::Describe;
-use crate::duration_words::length;
 use crate::rest_when::{REST_WHEN, RestWhen};
 use crate::when_full::{WHEN_FULL, WhenFull};
 

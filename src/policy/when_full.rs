@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
+use spot_messages::length;
 use spot_model::HostName;
 use spot_yaml::yaml::brief;
 
@@ -11,7 +12,6 @@ use super::notations::{HOSTS, SOME_LENGTH};
 use super::patterns::{FULL_SHARE, with};
 use super::scalars::{self, ValueError};
 use crate::describe::Describe;
-use crate::duration_words::length;
 
 const HELP: &str = "write `{ hosts: [host1], memory: 85%, cpu: 80%, for: 5m }`";
 

@@ -2,10 +2,10 @@
 
 use jiff::SignedDuration;
 use jiff::civil::{Date, date};
+use spot_messages::length;
 
 use super::{Close, Except, Window};
 use crate::crontab::clock;
-use crate::duration_words::length;
 
 /// A shorter window is described by the time of its end, which then needs no day.
 const DAY: SignedDuration = SignedDuration::from_hours(24);

@@ -1,10 +1,9 @@
 //! A [`Crontab`] in words: `Mon-Fri 08:00`, `the first Sat of the month 09:00`.
 
 use jiff::civil::Time;
-use spot_messages::list;
+use spot_messages::{length, list};
 
 use super::{Crontab, FIELDS, WEEKDAY, has, time};
-use crate::duration_words::length;
 
 /// More times of day than this are summarised.
 const LISTED_TIMES: u32 = 4;

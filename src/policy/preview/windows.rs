@@ -7,11 +7,10 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
-use spot_messages::list;
+use spot_messages::{length, list};
 use spot_model::HostName;
 
 use crate::calendar::{Opening, Window};
-use crate::duration_words::length;
 use crate::{Policy, Rule};
 
 /// Windows are compared this far ahead.
