@@ -129,7 +129,7 @@ pub fn ledger_for_storages(config: &Config, seen: &Observation) -> Ledger {
 }
 
 /// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
-pub fn backend<C: Clock>(
+pub fn backend<C: Clock + Clone>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,
@@ -138,7 +138,7 @@ pub fn backend<C: Clock>(
 }
 
 /// Builds the backend for the configured cluster, and also returns the counters of its API calls.
-pub fn counted_backend<C: Clock>(
+pub fn counted_backend<C: Clock + Clone>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,

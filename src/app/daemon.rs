@@ -19,6 +19,7 @@ mod trials;
 use std::fmt::Display;
 use std::net::IpAddr;
 use std::path::Path;
+use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -29,7 +30,7 @@ use log::ServiceLog;
 use parts::{Links, Parts};
 use policies::FirstRead;
 use reload::{Reloader, RunningConfig};
-use spot_backend::{AnyClock, Backend, RealClock};
+use spot_backend::{Backend, Clock, RealClock};
 use spot_io::address::Address;
 use spot_io::checks::WithChecks;
 use spot_io::hooks::WithHooks;
@@ -79,13 +80,13 @@ pub async fn run(
             None => {
                 let clock = RealClock::new(config.clock_trusted);
                 clock.ask_state().await;
-                serve(config_file, config, AnyClock::new(clock), |_| Ok(()), &log).await
+                serve(config_file, config, Rc::new(clock), |_| Ok(()), &log).await
             }
             Some(clock) => {
                 only_loopback(config)?;
                 let clock =
                     ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
-                let clock = AnyClock::new(clock.vouched(config.clock_trusted));
+                let clock: Rc<dyn Clock> = Rc::new(clock.vouched(config.clock_trusted));
                 serve(config_file, config, clock, only_loopback, &log).await
             }
         }
@@ -152,7 +153,7 @@ pub fn build_service<S: Backend>(
 async fn serve(
     config_file: &Path,
     config: &Config,
-    clock: AnyClock,
+    clock: Rc<dyn Clock>,
     allowed: fn(&Config) -> anyhow::Result<()>,
     log: &ServiceLog,
 ) -> anyhow::Result<Exit> {
@@ -215,7 +216,7 @@ struct Started {
     service: Service<Equipped<PveBackend>>,
 }
 
-async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
+async fn start(config: &Config, clock: Rc<dyn Clock>) -> anyhow::Result<Started> {
     // Errors in the first policy are reported, and the service waits for a valid one.
     let policy = check::current_policy(config).ok();
     if let Some(conflict) = spot_service::journal::lock_conflict(&connect::journal_path(config)) {
@@ -313,7 +314,7 @@ async fn policies_on_disk(
 /// Listens for wake-up packets and at the addresses of doors, and returns the packets.
 fn spawn_listeners(
     service: &Service<impl Backend>,
-    clock: AnyClock,
+    clock: Rc<dyn Clock>,
     visits: spot_service::DoorVisits,
 ) -> mpsc::Receiver<Knock> {
     let (knock_sender, knocks) = mpsc::channel(MAILBOX);

@@ -8,10 +8,10 @@
 //!
 //! **Does not know:** PVE, policies, the gate.
 
-mod boxed;
 mod clock_offset;
 pub mod connection_error;
 pub mod link;
+mod pointers;
 mod real_clock;
 pub mod revision;
 mod secret;
@@ -19,11 +19,10 @@ pub mod state_files;
 mod stopwatch;
 
 use std::collections::BTreeMap;
-use std::future::Future;
 use std::net::{IpAddr, SocketAddrV4};
 use std::time::Duration;
 
-pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
+pub use async_trait::async_trait;
 pub use clock_offset::ClockOffset;
 use jiff::Timestamp;
 pub use real_clock::RealClock;
@@ -34,6 +33,7 @@ use spot_model::{HostName, Moment, Neighbours, Observation, Question, SendErrors
 pub use stopwatch::Stopwatch;
 
 /// A cluster that can be observed and given requests.
+#[async_trait(?Send)]
 pub trait Backend {
     fn now(&self) -> Moment;
 
@@ -44,13 +44,13 @@ pub trait Backend {
 
     /// Sleeps until the monotonic time of `at`. It returns earlier when the slow answers that a
     /// turn asked for have arrived.
-    fn wait_until(&self, at: Moment) -> impl Future<Output = ()>;
+    async fn wait_until(&self, at: Moment);
 
     /// One basic poll (3 or 4 API requests), with the answers to `questions` that have arrived.
     ///
     /// Returns within 5 s and never fails: what is late or missing is a gap. Slow answers are
     /// collected in the background and are part of a later observation.
-    fn observe(&mut self, questions: &[Question]) -> impl Future<Output = Observation>;
+    async fn observe(&mut self, questions: &[Question]) -> Observation;
 
     /// Sets the cluster's own node name for each host of the policies.
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>);
@@ -59,7 +59,7 @@ pub trait Backend {
     fn check_senders(&self, targets: &WolTargets) -> SendErrors;
 
     /// Sends one request; after 10 s at most the answer is ambiguous.
-    fn perform(&self, request: &Request) -> impl Future<Output = RequestResult>;
+    async fn perform(&self, request: &Request) -> RequestResult;
 }
 
 /// The source of time. Only the user interfaces ask the operating system directly.
@@ -67,14 +67,15 @@ pub trait Backend {
 /// In the demo and in tests time *jumps*: it stands still while any task works and jumps to the
 /// next deadline when all tasks wait. So a working task holds a [`WorkGuard`], and releases it only
 /// with [`Clock::sleep_until`] or when it ends.
-pub trait Clock: Clone + 'static {
+#[async_trait(?Send)]
+pub trait Clock: 'static {
     fn now(&self) -> Moment;
 
     /// Declares that a task is working, so that time does not jump.
     fn working(&self) -> WorkGuard;
 
     /// Releases `working` until the monotonic time `at`, then takes it again.
-    fn sleep_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard>;
+    async fn sleep_until(&self, at: Duration, working: WorkGuard) -> WorkGuard;
 
     /// Whether the wall clock is synchronised.
     fn state(&self) -> spot_model::ClockState;
@@ -180,8 +181,9 @@ pub enum TransportError {
 }
 
 /// Carries API calls: over TLS to real hosts, or in memory to simulated ones.
-pub trait Transport: Clone + 'static {
-    fn send(&self, call: Call) -> impl Future<Output = Result<Reply, TransportError>>;
+#[async_trait(?Send)]
+pub trait Transport: 'static {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError>;
 
     /// Whether `host` stays trusted when it shows a new certificate of this issuer.
     fn accepts_renewal(&self, _host: &HostName, _issuer: CertificateIssuer) -> bool {
@@ -197,7 +199,8 @@ pub struct SentPackets {
 }
 
 /// The network of `spot`'s machine, real or simulated, in which it sends magic packets.
-pub trait Waker: Clone + 'static {
+#[async_trait(?Send)]
+pub trait Waker: 'static {
     /// The neighbour table, without the MAC addresses of routers. It sends nothing.
     fn neighbours(&self) -> Neighbours {
         Neighbours::new()
@@ -213,18 +216,16 @@ pub trait Waker: Clone + 'static {
     fn check_senders(&self, targets: &WolTargets) -> SendErrors;
 
     /// Sends one packet per target. The error says why none could be sent.
-    fn send_wake_packets(
+    async fn send_wake_packets(
         &self,
         targets: &[spot_model::WolTarget],
-    ) -> impl Future<Output = Result<SentPackets, String>>;
+    ) -> Result<SentPackets, String>;
 
     /// The addresses that DNS has for `name`; none if it has none, or may not be asked.
-    fn resolve(&self, _name: &str) -> impl Future<Output = Vec<IpAddr>> {
-        async { Vec::new() }
+    async fn resolve(&self, _name: &str) -> Vec<IpAddr> {
+        Vec::new()
     }
 
     /// Opens and closes one TCP connection, so that the neighbour table gets an entry for `server`.
-    fn contact(&self, _server: SocketAddrV4) -> impl Future<Output = ()> {
-        async {}
-    }
+    async fn contact(&self, _server: SocketAddrV4) {}
 }

@@ -113,6 +113,7 @@ async fn ask_systemd() -> ClockState {
     }
 }
 
+#[crate::async_trait(?Send)]
 impl Clock for RealClock {
     fn booted(&self) -> Option<Timestamp> {
         // The unit of `spot` hides /proc/uptime.

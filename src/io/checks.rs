@@ -123,6 +123,7 @@ impl<S: Backend> WithChecks<S> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<S: Backend> Backend for WithChecks<S> {
     fn now(&self) -> Moment {
         self.backend.now()
@@ -337,6 +338,7 @@ mod tests {
     /// A backend that records the node names it is given.
     struct Named(BTreeMap<HostName, String>);
 
+    #[spot_backend::async_trait(?Send)]
     impl Backend for Named {
         fn now(&self) -> Moment {
             Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }

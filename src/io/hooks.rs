@@ -114,6 +114,7 @@ impl<S: Backend> WithHooks<S> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<S: Backend> Backend for WithHooks<S> {
     fn now(&self) -> Moment {
         self.backend.now()
@@ -312,6 +313,7 @@ mod tests {
 
     struct NoCluster;
 
+    #[spot_backend::async_trait(?Send)]
     impl Backend for NoCluster {
         fn now(&self) -> Moment {
             Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }

@@ -359,6 +359,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
     fn now(&self) -> Moment {
         self.backend.now()

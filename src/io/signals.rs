@@ -127,7 +127,7 @@ impl SignalSource {
 
 /// Reads every source until the service ends, and passes each result to `note`. A `paused` signal
 /// is not read, and is read at once when its pause ends.
-pub fn follow<C: Clock>(
+pub fn follow<C: Clock + Clone>(
     sources: &BTreeMap<String, SignalSource>,
     clock: &C,
     paused: &watch::Receiver<BTreeSet<String>>,

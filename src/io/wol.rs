@@ -232,6 +232,7 @@ fn destinations(target: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAd
         .collect()
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Waker for NetworkWaker {
     fn neighbours(&self) -> Neighbours {
         crate::neighbours::read()

@@ -7,10 +7,11 @@
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
+use spot_backend::{Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{
     BackupDefaults, CephPool, CephStatus, DeviceLink, HostName, Mac, StorageContent, rights,
@@ -99,7 +100,7 @@ impl From<ReadError> for String {
 /// The API as one token may use it.
 #[derive(Clone)]
 pub struct Client {
-    transport: AnyTransport,
+    transport: Rc<dyn Transport>,
     /// `user@realm!name`, for messages; the transport holds the secret.
     pub(crate) token: String,
     /// `spot.yaml` says that the host is in no cluster.
@@ -111,12 +112,12 @@ pub struct Client {
 
 impl Client {
     pub fn new(transport: impl Transport, token: String) -> Client {
-        let transport = AnyTransport::new(transport);
+        let transport: Rc<dyn Transport> = Rc::new(transport);
         Client { transport, token, standalone: Cell::new(false), only_reads: Cell::new(false) }
     }
 
-    pub(crate) fn transport(&self) -> &AnyTransport {
-        &self.transport
+    pub(crate) fn transport(&self) -> &dyn Transport {
+        &*self.transport
     }
 
     /// Sends a call, and writes it to the debug log.
@@ -763,6 +764,7 @@ mod tests {
     #[derive(Clone)]
     struct Says(Result<Reply, TransportError>);
 
+    #[spot_backend::async_trait(?Send)]
     impl Transport for Says {
         async fn send(&self, _: Call) -> Result<Reply, TransportError> {
             self.0.clone()

@@ -54,6 +54,7 @@ impl<T> CountingTransport<T> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<T: Transport> Transport for CountingTransport<T> {
     fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
         self.inner.accepts_renewal(host, issuer)

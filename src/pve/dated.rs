@@ -53,6 +53,7 @@ impl<T, C> DateRecorder<T, C> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<T: Transport, C: Clock> Transport for DateRecorder<T, C> {
     fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
         self.inner.accepts_renewal(host, issuer)

@@ -75,7 +75,7 @@ pub use probe::{PresentedCertificate, presented_certificate};
 use question_kinds::{is_quick, needs_cluster_poll, wakes_caller};
 use questions::ApiJob;
 use read_limiter::ReadLimiter;
-use spot_backend::{AnyClock, AnyWaker, Backend, Clock, Transport, Waker, WorkGuard};
+use spot_backend::{Backend, Clock, Transport, Waker, WorkGuard};
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::{
     Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Neighbours, Observation,
@@ -114,7 +114,7 @@ const MAX_GUEST_CONFIG_AGE: Duration = Duration::from_secs(24 * 3600);
 /// A real cluster, or any other server that speaks PVE's API.
 pub struct PveBackend {
     context: Rc<JobContext>,
-    clock: AnyClock,
+    clock: Rc<dyn Clock>,
     /// The guard of the code that uses this backend; `None` only while that code is in a [`Wait`].
     caller_guard: RefCell<Option<WorkGuard>>,
     /// Aborted when the backend is dropped.
@@ -124,9 +124,9 @@ pub struct PveBackend {
 /// State shared by the jobs.
 struct JobContext {
     client: Client,
-    waker: AnyWaker,
+    waker: Rc<dyn Waker>,
     dates: HostClocks,
-    clock: AnyClock,
+    clock: Rc<dyn Clock>,
     endpoints: RefCell<Rc<Endpoints>>,
     limiter: RefCell<ReadLimiter>,
     cache: RefCell<ResultCache>,
@@ -329,8 +329,8 @@ impl PveBackend {
         clock: impl Clock,
         endpoints: Endpoints,
     ) -> PveBackend {
-        let waker = AnyWaker::new(waker);
-        let clock = AnyClock::new(clock);
+        let waker: Rc<dyn Waker> = Rc::new(waker);
+        let clock: Rc<dyn Clock> = Rc::new(clock);
         let transport = DateRecorder::new(transport, clock.clone());
         let context = JobContext {
             waker,
@@ -662,6 +662,7 @@ impl PveBackend {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Backend for PveBackend {
     fn now(&self) -> Moment {
         self.clock.now()

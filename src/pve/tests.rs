@@ -20,6 +20,7 @@ struct Recorded {
     in_flight: Rc<RefCell<BTreeMap<HostName, (usize, usize)>>>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Transport for Recorded {
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let key = (call.to.to_string(), call.path.clone());
@@ -55,6 +56,7 @@ impl Transport for Recorded {
 #[derive(Clone)]
 struct Mute;
 
+#[spot_backend::async_trait(?Send)]
 impl Waker for Mute {
     fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
         SendErrors::new()

@@ -136,6 +136,7 @@ fn client(
         .map_err(|why| format!("cannot prepare TLS: {}", innermost_cause(&why)))
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Transport for TlsTransport {
     fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
         match self.addresses.get(host).map(|connection| &connection.trust) {

@@ -22,7 +22,7 @@ impl<'a, C: Clock> Wait<'a, C> {
         clock: &'a C,
     ) -> Wait<'a, C> {
         let working = caller_guard.borrow_mut().take().unwrap_or_else(|| clock.working());
-        Wait { caller_guard, clock, sleep: Box::pin(clock.sleep_until(at, working)) }
+        Wait { caller_guard, clock, sleep: clock.sleep_until(at, working) }
     }
 }
 

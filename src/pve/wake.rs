@@ -8,7 +8,6 @@
 
 use std::collections::BTreeSet;
 
-use spot_backend::Waker;
 use spot_model::request::RequestResult;
 use spot_model::{HostName, Mac, WolTarget};
 

@@ -99,6 +99,7 @@ impl FakeCluster {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Backend for FakeCluster {
     fn now(&self) -> Moment {
         self.now.get()

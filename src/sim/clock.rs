@@ -31,7 +31,7 @@ use tokio::sync::Notify;
 const TURNS_BEFORE_LEAP: usize = 3;
 
 /// A clock on which the simulated servers can let time pass on behalf of their callers.
-pub trait SimClock: Clock {
+pub trait SimClock: Clock + Clone {
     /// Sleeps until the monotonic time `at` on behalf of a caller that waits for this answer.
     fn pass_until(&self, at: Duration) -> impl Future<Output = ()>;
 }
@@ -235,6 +235,7 @@ impl Inner {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Clock for LeapClock {
     fn now(&self) -> Moment {
         let inner = self.lock();
@@ -382,6 +383,7 @@ impl ScaledClock {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Clock for ScaledClock {
     fn now(&self) -> Moment {
         let monotonic = self.elapsed();

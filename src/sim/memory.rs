@@ -177,6 +177,7 @@ impl<C: SimClock> MemoryTransport<C> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<C: SimClock> Transport for MemoryTransport<C> {
     fn accepts_renewal(&self, host: &HostName, _issuer: CertificateIssuer) -> bool {
         let world = self.world.lock().expect("no code panics while it holds the world");
@@ -238,6 +239,7 @@ impl MemoryWaker {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Waker for MemoryWaker {
     fn neighbours(&self) -> Neighbours {
         self.world.lock().expect("no code panics while it holds the world").neighbours()

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{AnyBackend, Call, Clock};
+use spot_backend::{Backend, Call, Clock};
 use spot_messages::ReasonCode;
 use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
@@ -376,8 +376,11 @@ impl ScenarioRun {
         hooks: &Rc<K>,
         store: JournalStore,
     ) -> Option<Restart> {
-        let mut service =
-            Service::new(AnyBackend::new(simulation.backend(hooks)), store, self.settings.clone());
+        let mut service = Service::<Box<dyn Backend>>::new(
+            Box::new(simulation.backend(hooks)),
+            store,
+            self.settings.clone(),
+        );
         service.set_doors(&self.doors);
         self.use_watch.service_starts();
         let readings = service.signals();

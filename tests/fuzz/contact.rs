@@ -79,6 +79,7 @@ fn shown(text: &str) -> bool {
 #[derive(Clone)]
 struct Says(Reply);
 
+#[spot_backend::async_trait(?Send)]
 impl Transport for Says {
     async fn send(&self, _call: Call) -> Result<Reply, TransportError> {
         Ok(self.0.clone())

@@ -370,6 +370,7 @@ fn cut() -> Request {
 /// A cluster that is asked nothing here.
 struct NoCluster;
 
+#[spot_backend::async_trait(?Send)]
 impl Backend for NoCluster {
     fn now(&self) -> Moment {
         Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }

@@ -36,7 +36,7 @@ use hours::VoteRemedy;
 use jiff::Timestamp;
 use narrator::{Annotation, EventPrinter, Format, Narrator};
 use script::UserCommand;
-use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
+use spot_backend::{Backend, Clock, WorkGuard};
 use spot_model::Mode;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Published, StateCode};
@@ -214,10 +214,10 @@ fn new_service(
     settings: ServiceSettings,
     initial_entries: &[Entry],
     bundle: Option<&Bundle>,
-) -> anyhow::Result<Service<AnyBackend>> {
+) -> anyhow::Result<Service<Box<dyn Backend>>> {
     store.record(backend.now(), initial_entries).map_err(journal_error)?;
 
-    let mut service = Service::new(AnyBackend::new(backend), store, settings);
+    let mut service = Service::<Box<dyn Backend>>::new(Box::new(backend), store, settings);
     if let Some(bundle) = bundle {
         service.set_doors(&bundle.doors());
     }

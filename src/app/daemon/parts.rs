@@ -49,7 +49,7 @@ pub struct Links<C> {
     pub page_url: watch::Sender<Option<String>>,
 }
 
-impl<C: Clock> Links<C> {
+impl<C: Clock + Clone> Links<C> {
     fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
         self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
         page::serve(
@@ -128,7 +128,7 @@ pub struct Parts<C> {
     notices: Vec<(Channel, Part)>,
 }
 
-impl<C: Clock> Parts<C> {
+impl<C: Clock + Clone> Parts<C> {
     pub fn start(
         config: &Config,
         links: Links<C>,

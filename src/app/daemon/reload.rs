@@ -141,7 +141,7 @@ pub struct Reloader<C> {
     pub allowed: fn(&Config) -> anyhow::Result<()>,
 }
 
-impl<C: Clock> Reloader<C> {
+impl<C: Clock + Clone> Reloader<C> {
     /// Handles SIGHUP and the administrative requests of clients; never ends by itself.
     pub fn follow(
         mut self,

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use serde::de::DeserializeOwned;
-use spot_backend::Transport;
 use spot_model::upkeep::{Certificate, CertificateIssuer, ObservedPools, ZfsPool};
 use spot_model::{Answer, HostName, outside_time};
 

@@ -35,6 +35,7 @@ struct Spoiling {
     spoil: Rc<Cell<Spoil>>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Transport for Spoiling {
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let is_report = call.path.ends_with("/report") && call.to == HostName::from("host2");

@@ -17,6 +17,7 @@ struct SlowDiskBackend {
     asked: RefCell<Vec<String>>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Backend for SlowDiskBackend {
     /// No time has passed before the first write.
     fn now(&self) -> Moment {

@@ -65,6 +65,7 @@ impl<S: Backend> AdjustedTime<S> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<S: Backend> Backend for AdjustedTime<S> {
     fn now(&self) -> Moment {
         self.adjusted(self.inner.now())

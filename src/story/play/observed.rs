@@ -49,6 +49,7 @@ pub(super) struct ObservedBackend<K> {
     boot_monotonic: Option<Duration>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<K: Hooks> Backend for ObservedBackend<K> {
     fn now(&self) -> Moment {
         self.inner.now()
@@ -119,6 +120,7 @@ impl<K> Clone for ObservedTransport<K> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<K: Hooks> Transport for ObservedTransport<K> {
     fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
         self.inner.accepts_renewal(host, issuer)

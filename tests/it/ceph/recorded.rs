@@ -29,6 +29,7 @@ struct RecordedCeph<T> {
     requests: Rc<Cell<u32>>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<T: Transport> Transport for RecordedCeph<T> {
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let Some((_, route)) = call.path.split_once("/ceph/") else {

@@ -71,6 +71,7 @@ impl Still {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Clock for Still {
     fn now(&self) -> Moment {
         let monotonic = self.elapsed();
@@ -103,6 +104,7 @@ struct Door {
     left: Rc<RefCell<Vec<Request>>>,
 }
 
+#[spot_backend::async_trait(?Send)]
 impl Backend for Door {
     fn now(&self) -> Moment {
         self.live.now()

@@ -70,6 +70,7 @@ impl<B: Backend> DemoBackend<B> {
     }
 }
 
+#[spot_backend::async_trait(?Send)]
 impl<B: Backend> Backend for DemoBackend<B> {
     fn now(&self) -> Moment {
         self.inner.now()
