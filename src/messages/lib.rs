@@ -39,7 +39,7 @@ pub use durations::{about, exactly, length};
 pub use entries::EntryKind;
 pub use machines::ROWS as MACHINES;
 pub use page::ROWS as PAGE;
-pub use policies::{MAY_NOT_READ, NOTHING, ROWS as POLICIES};
+pub use policies::{NOTHING, ROWS as POLICIES};
 pub use purposes::{Purpose, PurposeCode, purpose};
 pub use quorum::ROWS as QUORUM;
 pub use reasons::ROWS as REASONS;

@@ -5,9 +5,6 @@ use super::Row;
 /// For commits that change only comments or notation.
 pub const NOTHING: &str = "no effective change";
 
-/// Stands in the error for a policy file that its reader has no permission to read.
-pub const MAY_NOT_READ: &str = "has no permission to read this";
-
 pub const ROWS: &[Row] = &[
     ("nothing", NOTHING, ""),
     // Hosts.

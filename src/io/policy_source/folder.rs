@@ -11,7 +11,6 @@ use std::path::{Path, PathBuf};
 
 use nix::unistd::{User, geteuid};
 use ring::digest::{Context, SHA256};
-use spot_messages::MAY_NOT_READ;
 use spot_policy::text::{self, Diagnostic, LARGEST_POLICY_BYTES, PolicyFile};
 
 use super::{
@@ -199,7 +198,11 @@ fn no_permission(path: &Path, user: &str) -> Diagnostic {
     } else {
         format!("give {user} read permission for it, and access to the directories above it")
     };
-    Diagnostic::of_file(&shown(path), format!("the user {user} {MAY_NOT_READ}"), help)
+    Diagnostic::of_file(
+        &shown(path),
+        format!("the user {user} has no permission to read this"),
+        help,
+    )
 }
 
 fn shown(path: &Path) -> String {
