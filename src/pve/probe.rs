@@ -145,7 +145,46 @@ fn validity(certificate: &[u8]) -> Option<(Timestamp, Timestamp)> {
 
 #[cfg(test)]
 mod tests {
+    use rustls::pki_types::pem::PemObject;
+
     use super::*;
+
+    /// Made by OpenSSL in the form of PVE's: an RSA key, the serial number 1, and PVE's names.
+    const OF_A_NODE: &str = "\
+-----BEGIN CERTIFICATE-----
+MIIEADCCAuigAwIBAgIBATANBgkqhkiG9w0BAQsFADB2MSQwIgYDVQQDDBtQcm94
+bW94IFZpcnR1YWwgRW52aXJvbm1lbnQxLTArBgNVBAsMJDZmMWMyYzBlLTAwMDAt
+NDAwMC04MDAwLTAwMDAwMDAwMDAwMDEfMB0GA1UECgwWUFZFIENsdXN0ZXIgTWFu
+YWdlciBDQTAeFw0yNzAxMDUxNDI2MjdaFw0yOTAxMDQxNDI2MjdaMF0xGTAXBgNV
+BAsMEFBWRSBDbHVzdGVyIE5vZGUxJDAiBgNVBAoMG1Byb3htb3ggVmlydHVhbCBF
+bnZpcm9ubWVudDEaMBgGA1UEAwwRaG9zdDEuZXhhbXBsZS5vcmcwggEiMA0GCSqG
+SIb3DQEBAQUAA4IBDwAwggEKAoIBAQC9dKqm8x2pTyN9GYwJB50/pe85caBaQshC
+bTz04Vtl7dBrAM/IJWIUWzp+wn1U9EGA3SmaQ/wDb6xlZpkUU++7YFX8BU18R7mL
+n0Wjj8kZHvgnYVlrUFZDXKr9B4+stJ8lmr8fDiC8y36YoRPA6SuFkmKelAuHU4Ov
+9pha0fZ408CJ6rVQzh/4v1e2Yjcuj7oazw3i+ZJrnhMMFZ4j4TzRsOwiQ3aZJxr/
+gY5f87ifITnBQ0giG4a8wBgCXc6bHDc6LCMMu3W4eWEuAbLpRs010g8sO/kcMdoj
+yfdpUlLOTU9Bs4VgbMQDeEfvpLLi5QgZ+ApnnB5Ec8TFM4x8KLMBAgMBAAGjgbEw
+ga4wCQYDVR0TBAIwADATBgNVHSUEDDAKBggrBgEFBQcDATBMBgNVHREERTBDhwR/
+AAABhxAAAAAAAAAAAAAAAAAAAAABgglsb2NhbGhvc3SHBMCoAQuCBWhvc3QxghFo
+b3N0MS5leGFtcGxlLm9yZzAdBgNVHQ4EFgQU0CIuGOhPmo6zWHyW7MKGczWy7E8w
+HwYDVR0jBBgwFoAUVK41CPnZnMC5SraIxTSJcjUd0+AwDQYJKoZIhvcNAQELBQAD
+ggEBAIB1h4gXiYKmKvn1BacvhjrhVtSJNnlQ9n/uSk1PR/H+VgG2zCoh4GOfTWR2
+SyNwHqRa7/fqJCNITRSlBGJmuJrEJ0VqD9otECnhI7iGkXr0O0QL/+WRzd4ctklK
+AH11nMXNqBc0198qftSZ/5z83NBtroOLbZ9UMzLgge9HIxuwi286JarOFLrrn/hW
+BFA6GtURW0Fx5gEeyxEIlcOVDAaG/fU89oBH9eDbviuMLtQqcap7/8Rtc+0Z6Ip2
+tGOXfyqDiA0dzhgUYqVZk7vM3eItOdr/QUJ0N72Fy47ofyXbXl7ZnVMBQdQ7xrbZ
+jl/I1kGhFnVBaqbDEjQvcS+Tjts=
+-----END CERTIFICATE-----
+";
+
+    #[test]
+    fn the_validity_of_a_certificate_like_that_of_a_node_is_parsed() {
+        let certificate = CertificateDer::from_pem_slice(OF_A_NODE.as_bytes()).unwrap();
+
+        let (from, until) = validity(&certificate).unwrap();
+        assert_eq!(from.to_string(), "2027-01-05T14:26:27Z");
+        assert_eq!(until.to_string(), "2029-01-04T14:26:27Z");
+    }
 
     #[test]
     fn the_validity_of_a_certificate_is_parsed() {
