@@ -31,7 +31,7 @@ use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
-use hosts::{ahead, hooks, power_off, questions, wake, warnings};
+use hosts::{ahead, hooks, power_off, questions, servers, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
 pub use outlook::own_hours::without;
@@ -39,8 +39,9 @@ pub(crate) use outlook::{Course, Ending};
 pub use outlook::{USE_KNOWN_WITHIN, VoteOutlook};
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
-use placement::pool;
+use placement::pool::{self, Readings, voters};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
+use placement::postponement::{self, SleepWatches};
 pub use recent_objections::RecentObjections;
 pub use reports::backup_hosts::is_on_at;
 pub use reports::guest_use::{GuestUse, rate_in_words};
@@ -75,6 +76,7 @@ pub struct PreviousTurn {
     /// When the last reason of each host ends, as last announced.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: PoolState,
+    pub sleep_watches: SleepWatches,
     pub objections: RecentObjections,
     pub coming_sleeps: ComingSleeps,
 }
@@ -240,10 +242,25 @@ enum Run {
 fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (Plan, StageOutput) {
     let mut plan = Plan::default();
 
-    // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
-    // `wake` then acts on. `pool` also chooses the voters.
-    let (pool, pool_output) = pool::pool(draft, &before.pool);
+    // The order matters: each stage up to `start_needed` gives hosts further reasons to be on, which
+    // the later ones see, and which `wake` acts on.
+    let mut sleep_watches = postponement::watches(&draft.context(), &before.sleep_watches);
+    let readings = pool::readings(&draft.context(), &before.pool);
+    let voters_output = match readings {
+        Readings::Reliable => voters::choose(draft, &mut sleep_watches),
+        Readings::Unreliable => StageOutput::default(),
+    };
+    let (pool, pool_output) = pool::pool(draft, &before.pool, readings, &mut sleep_watches);
+
+    servers::add_reasons(draft);
+    let postponement_output = postponement::postpone(draft, &mut sleep_watches);
+    // A host whose sleep now waits for a guest has gained a reason, and needs its servers too.
+    if !draft.waited_for.is_empty() {
+        servers::add_reasons(draft);
+    }
+
     plan.carried_over.pool = pool;
+    plan.carried_over.sleep_watches = sleep_watches;
     let needs_output = needs::start_needed(draft);
 
     let output = match run {
@@ -252,7 +269,9 @@ fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (
             plan.reports.vote_outlook = VoteOutlook::new(ctx);
             questions::ask(ctx, &plan.reports.vote_outlook)
                 .and(warnings::report(ctx))
+                .and(voters_output)
                 .and(pool_output)
+                .and(postponement_output)
                 .and(needs_output)
                 .and(hooks::report(ctx))
         }

@@ -29,13 +29,13 @@ use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
-use super::postponement::{self, SleepWatches};
+use super::postponement::SleepWatches;
 use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, blocked};
 use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::HostState;
-use crate::reasons::{CarriedGuests, GuestScope, Reason, ReasonSource, storage};
+use crate::reasons::{CarriedGuests, GuestScope, Reason, ReasonSource};
 
 /// While hosts carry guests, they are chosen again at this interval …
 const CHOICE_INTERVAL: Duration = Duration::from_secs(60);
@@ -59,12 +59,11 @@ pub struct PoolState {
     /// The fingerprint of guests and commands, and when it last changed.
     fingerprint: u64,
     changed_at: Option<Timestamp>,
-    sleep_watches: SleepWatches,
 }
 
 /// Whether what the hosts report of their memory can be used to choose among them.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Readings {
+pub enum Readings {
     Reliable,
     Unreliable,
 }
@@ -79,23 +78,28 @@ enum ClusterActivity {
     Quiet,
 }
 
-/// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
-pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageOutput) {
-    let ctx = &draft.context();
-    let sleep_watches = postponement::watches(ctx, &before.sleep_watches);
-    let readings = if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
+/// Whether the hosts can be chosen anew in this turn.
+pub fn readings(ctx: &PlanContext<'_>, before: &PoolState) -> Readings {
+    if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
         Readings::Reliable
     } else {
         Readings::Unreliable
-    };
+    }
+}
 
-    let mut pool = PoolState { watches: BTreeMap::new(), sleep_watches, ..before.clone() };
-    let mut output = StageOutput::default();
+/// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
+pub fn pool(
+    draft: &mut PlanDraft<'_>,
+    before: &PoolState,
+    readings: Readings,
+    sleep_watches: &mut SleepWatches,
+) -> (PoolState, StageOutput) {
+    let mut pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
     if readings == Readings::Reliable {
-        output = voters::choose(draft, &mut pool.sleep_watches);
-        pool = renew_choice(&draft.context(), pool);
+        pool = renew_choice(&draft.context(), pool, sleep_watches);
     }
 
+    let mut output = StageOutput::default();
     let ctx = &draft.context();
     let mut reasons = fetch::reasons(ctx);
     let mut wakes = Vec::new();
@@ -132,15 +136,6 @@ pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageO
     for (host, reason) in reasons {
         draft.add_reason(&host, reason);
     }
-
-    // A host that is to be on needs the servers of its storages, so they get their reasons after
-    // the pool's hosts, and before `postpone` looks at which hosts have none.
-    add_storage_reasons(draft);
-    output.add(postponement::postpone(draft, &mut pool.sleep_watches));
-    // A host whose sleep now waits for a guest has gained a reason, and needs its servers too.
-    if !draft.waited_for.is_empty() {
-        add_storage_reasons(draft);
-    }
     (pool, output)
 }
 
@@ -164,21 +159,6 @@ fn next_timer(
 
     let is_overruled = need.is_some() && kept_off(ctx, host);
     NeedTimer::after(last, if is_overruled { None } else { need }, ctx.now)
-}
-
-/// Gives each storage server the reasons that follow from those that its users have so far. A
-/// second call adds only what is new.
-fn add_storage_reasons(draft: &mut PlanDraft<'_>) {
-    for server in draft.policy.hosts().keys() {
-        if draft.desired_state(server).is_none_or(|desired| desired.off_for_test_wake) {
-            continue;
-        }
-        for reason in storage::reasons(draft, server, &draft.desired) {
-            if !draft.reasons(server).contains(&reason) {
-                draft.add_reason(server, reason);
-            }
-        }
-    }
 }
 
 /// When the pool last began to need `host`.
@@ -218,7 +198,11 @@ fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
 }
 
 /// Works out the choice of hosts and the outlook for the night again, unless they can be reused.
-fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
+fn renew_choice(
+    ctx: &PlanContext<'_>,
+    mut pool: PoolState,
+    sleep_watches: &mut SleepWatches,
+) -> PoolState {
     let activity = note_activity(ctx, &mut pool);
     let without_reason = hosts_without_reason(ctx);
     let has_new_host_without_reason = !without_reason.is_subset(&pool.choice.without_reason);
@@ -226,7 +210,7 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.choice = PoolChoice::default();
         pool.chosen_at = Some(ctx.now);
     } else if has_new_host_without_reason || !can_reuse_choice(ctx, &pool, activity) {
-        let choice = choice::choose_carriers(&ctx.cached(), &mut pool.sleep_watches, |host| {
+        let choice = choice::choose_carriers(&ctx.cached(), sleep_watches, |host| {
             ctx.stays_on_for(host, SAVING_LASTS)
         });
         pool.choice = PoolChoice { without_reason, ..choice };

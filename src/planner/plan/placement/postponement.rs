@@ -35,7 +35,7 @@ const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
 /// own.
 const POSTPONEMENT_EXPIRY: Duration = Duration::from_mins(30);
 
-/// When and why the sleep of each host is due. The pool keeps this from turn to turn.
+/// When and why the sleep of each host is due. The plan passes this on from turn to turn.
 pub type SleepWatches = BTreeMap<HostName, SleepWatch>;
 
 /// How close a host is to its sleep.
