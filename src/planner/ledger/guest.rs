@@ -185,6 +185,11 @@ impl GuestRecord {
         self.stopped().is_some()
     }
 
+    /// Whether it runs, or is down only because of its host or of `spot`.
+    pub fn is_in_service(&self) -> bool {
+        self.runs().is_some() || self.should_run()
+    }
+
     /// Whether the guest runs or ran only because of a request, and so does not come back with its
     /// host.
     pub fn is_only_requested(&self) -> bool {

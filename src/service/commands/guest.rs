@@ -69,7 +69,7 @@ impl CommandContext<'_> {
             .leases()
             .any(|(_, lease)| lease.guest == Some(vmid) && !is_command(lease.origin));
         let starts_at_boot = guest.facts(self.seen).is_some_and(|config| config.onboot);
-        let is_in_service = guest.record.runs().is_some() || guest.record.should_run();
+        let is_in_service = guest.record.is_in_service();
         if is_started_otherwise
             || starts_at_boot
             || (is_in_service && !guest.record.is_only_requested())

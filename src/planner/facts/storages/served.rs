@@ -165,7 +165,7 @@ pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) ->
             Some(storages) => storages.in_use.contains(storage.name.as_str()),
             None => storage.is_declared_for_guests(),
         };
-        let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.record.should_run();
+        let runs = |guest: &Guest<'_>| guest.record.is_in_service();
         storage.is_always_needed || facts.guests_on(host).filter(runs).any(uses_it)
     })
 }

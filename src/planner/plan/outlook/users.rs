@@ -66,7 +66,7 @@ fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -
 
     for storage in served(ctx, server).into_iter().filter(|storage| storage.host == host) {
         let name = storage.name.as_str();
-        let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.record.should_run();
+        let runs = |guest: &Guest<'_>| guest.record.is_in_service();
         let is_certain_user = |guest: Guest<'_>| {
             let has_disk = ctx
                 .storages_of(guest)
