@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{
-    Answer, Door, GuestFacts, Here, HostName, LocalVolume, Observation, Question, RunState,
+    Answer, Door, GuestConfiguration, Here, HostName, LocalVolume, Observation, Question, RunState,
     StampedAnswer, Tier, Vmid, VolumeKind,
 };
 use spot_planner::detect::complete_backup_jobs;
@@ -408,7 +408,7 @@ impl Home {
                 set_facts(
                     &mut seen,
                     *vmid,
-                    GuestFacts { local: vec![unknown], ..GuestFacts::default() },
+                    GuestConfiguration { local: vec![unknown], ..GuestConfiguration::default() },
                 );
             }
         }
@@ -474,7 +474,7 @@ pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, I
     })
 }
 
-pub(super) fn set_facts(seen: &mut Observation, guest: Vmid, facts: GuestFacts) {
+pub(super) fn set_facts(seen: &mut Observation, guest: Vmid, facts: GuestConfiguration) {
     let answer = StampedAnswer { asked: seen.turn_began, answer: Ok(Answer::Guest(facts.into())) };
     seen.answers.insert(Question::Guest(guest), answer);
 }

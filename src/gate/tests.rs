@@ -17,10 +17,10 @@ use spot_model::operation::{Operation, OperationEvent};
 use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
 use spot_model::request::{Migration, Move, Request, WakeStep};
 use spot_model::{
-    Answer, ConfiguredVotes, DeviceLink, Evidence, EvidenceKind, Gap, GuestFacts, GuestKind, Here,
-    LiveGuest, MachineInfo, Membership, Mode, Moment, ObservedGuest, ObservedHost, ObservedPower,
-    ObservedTask, Permissions, PowerDeviceInfo, PowerDeviceKind, Question, RunState, StampedAnswer,
-    StorageConfig, TaskKind, TaskStarter, Vmid,
+    Answer, ConfiguredVotes, DeviceLink, Evidence, EvidenceKind, Gap, GuestConfiguration,
+    GuestKind, Here, LiveGuest, MachineInfo, Membership, Mode, Moment, ObservedGuest, ObservedHost,
+    ObservedPower, ObservedTask, Permissions, PowerDeviceInfo, PowerDeviceKind, Question, RunState,
+    StampedAnswer, StorageConfig, TaskKind, TaskStarter, Vmid,
 };
 
 use super::{CLAUSES, MachineUses, QnetdIn, Refusal, Topic, check};
@@ -85,7 +85,7 @@ fn machine_off() -> World {
             .insert(host("filer"), MachineUses { storages, backups, checks: vec!["users".into()] });
 
         w.tank("iscsi");
-        w.answer(Question::Guest(Vmid(201)), Answer::Guest(GuestFacts::default().into()));
+        w.answer(Question::Guest(Vmid(201)), Answer::Guest(GuestConfiguration::default().into()));
         w.answer(users(), Answer::Check(false));
         w.answer(Question::MachineTasks(host("filer")), Answer::MachineTasks(vec![]));
     })
@@ -177,7 +177,10 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
                 Some(DeviceConf { algorithm, votes: Some(1), server });
         })
     };
-    let on_tank = GuestFacts { storages: ["tank".to_owned()].into(), ..GuestFacts::default() };
+    let on_tank = GuestConfiguration {
+        storages: ["tank".to_owned()].into(),
+        ..GuestConfiguration::default()
+    };
 
     vec![
         ("proven_off", cut(None)),

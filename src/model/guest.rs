@@ -383,7 +383,7 @@ impl HookScript {
 
 /// What a guest's configuration and PVE's precondition say about migrating it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct GuestFacts {
+pub struct GuestConfiguration {
     /// The guest's host at that time; after a migration the other fields are out of date.
     pub on: Option<HostName>,
     /// The guest was locked at that time, so PVE did not say where it may migrate.
@@ -471,14 +471,14 @@ pub struct GuestFacts {
     pub checksum: Option<u32>,
 }
 
-impl GuestFacts {
+impl GuestConfiguration {
     /// Whether it takes a PCI device for itself, by its address or from a mapping.
     pub fn has_cards(&self) -> bool {
         !self.cards.is_empty() || !self.mappings.is_empty()
     }
 
     /// Whether both need the same PCI device, so that PVE starts only one of them.
-    pub fn shares_card(&self, other: &GuestFacts) -> bool {
+    pub fn shares_card(&self, other: &GuestConfiguration) -> bool {
         let is_part_of = |card: &str, whole: &str| {
             card.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         };
@@ -578,7 +578,7 @@ mod tests {
             ("hidden ssd", None),
         ] {
             let disk_storages = disks.split_whitespace().map(str::to_owned).collect();
-            let facts = GuestFacts { disk_storages, ..GuestFacts::default() };
+            let facts = GuestConfiguration { disk_storages, ..GuestConfiguration::default() };
             assert_eq!(facts.state_storage(&known), expected, "{disks}");
         }
     }

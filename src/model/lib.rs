@@ -51,7 +51,7 @@ pub use ceph::{CephLayout, CephPool, CephReading, CephStatus, ObservedCeph};
 pub use door::{Door, DoorTarget};
 pub use equipment::{Equipment, NetworkMount, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
-    GuestFacts, GuestKind, HookScript, Interruption, LiveGuest, LocalVolume, MappingUse,
+    GuestConfiguration, GuestKind, HookScript, Interruption, LiveGuest, LocalVolume, MappingUse,
     ObservedGuest, PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
@@ -274,7 +274,7 @@ pub enum Answer {
     BackupDefaults(BackupDefaults),
     /// `None`: PVE has no address for this host.
     WakeAddress(Option<Mac>),
-    Guest(CowArc<GuestFacts>),
+    Guest(CowArc<GuestConfiguration>),
     Replications(Replications),
     HaStatus(Box<HaStatus>),
     Ceph(Box<ObservedCeph>),
@@ -594,7 +594,7 @@ impl Observation {
     }
 
     /// The last known configuration of a guest, whatever its age.
-    pub fn guest_facts(&self, guest: Vmid) -> Option<&GuestFacts> {
+    pub fn guest_facts(&self, guest: Vmid) -> Option<&GuestConfiguration> {
         match &self.answers.get(&Question::Guest(guest))?.answer {
             Ok(Answer::Guest(facts)) => Some(facts),
             Ok(_) | Err(_) => None,

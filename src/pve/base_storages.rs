@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_model::{Answer, Answers, GuestFacts};
+use spot_model::{Answer, Answers, GuestConfiguration};
 
 /// The base of each storage that has one, from the last list of storages that could be read.
 #[derive(Default)]
@@ -38,8 +38,8 @@ impl BaseStorages {
         }
     }
 
-    fn add_to(&self, facts: &mut GuestFacts) {
-        let GuestFacts { storages, needed, needed_for_backup, attached, .. } = facts;
+    fn add_to(&self, facts: &mut GuestConfiguration) {
+        let GuestConfiguration { storages, needed, needed_for_backup, attached, .. } = facts;
         for storages in [storages, needed, needed_for_backup, attached] {
             let bases: BTreeSet<String> =
                 storages.iter().filter_map(|name| self.0.get(name)).cloned().collect();
@@ -56,7 +56,10 @@ mod tests {
 
     #[test]
     fn a_guest_needs_the_base_whichever_answer_comes_first() {
-        let facts = GuestFacts { needed: ["san".to_owned()].into(), ..GuestFacts::default() };
+        let facts = GuestConfiguration {
+            needed: ["san".to_owned()].into(),
+            ..GuestConfiguration::default()
+        };
         let san = StorageConfig { base: Some("lun".into()), ..StorageConfig::plain("lvm") };
         let guest = (Question::Guest(Vmid(110)), Answer::Guest(facts.into()));
         let storages = (Question::Storages, Answer::Storages([("san".to_owned(), san)].into()));

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::{
-    GuestFacts, GuestKind, HookScript, HostName, LocalVolume, Mac, MappingUse, PassthroughDevice,
-    VolumeKind,
+    GuestConfiguration, GuestKind, HookScript, HostName, LocalVolume, Mac, MappingUse,
+    PassthroughDevice, VolumeKind,
 };
 
 use super::wire::{self, Precondition};
@@ -16,7 +16,7 @@ pub fn facts(
     precondition: Option<Precondition>,
     shared: &BTreeSet<String>,
     host: impl Fn(&str) -> HostName,
-) -> GuestFacts {
+) -> GuestConfiguration {
     let precondition = precondition.unwrap_or_default();
     let startup_number =
         |key: &str| startup_value(config, key).and_then(|value| value.parse().ok());
@@ -40,7 +40,7 @@ pub fn facts(
         .map(|(_, storage)| storage)
         .chain(optional_mounts(config).filter_map(storage_of));
 
-    GuestFacts {
+    GuestConfiguration {
         on: None,
         was_locked: false,
         local,
@@ -664,7 +664,7 @@ mod tests {
         assert_eq!((facts.startup_order, facts.shutdown_seconds), (Some(2), Some(90)));
     }
 
-    fn of_container(lines: &[(&str, &str)]) -> GuestFacts {
+    fn of_container(lines: &[(&str, &str)]) -> GuestConfiguration {
         let shared = BTreeSet::from(["nas", "films", "music"].map(str::to_owned));
         facts(GuestKind::Ct, &config(lines), None, &shared, |node| node.into())
     }
@@ -831,9 +831,9 @@ mod tests {
 
     #[test]
     fn one_pci_card_serves_one_running_guest() {
-        let with = |line: &str| GuestFacts {
+        let with = |line: &str| GuestConfiguration {
             cards: cards(&config(&[("hostpci0", line)])),
-            ..GuestFacts::default()
+            ..GuestConfiguration::default()
         };
         for (line, other, shares) in [
             ("0000:01:00.0,pcie=1", "pcie=1,host=01:00.0", true),

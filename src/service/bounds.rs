@@ -48,7 +48,7 @@ enum StaysOn {
 
 /// Whether the policy and people's commands allow the power-off of a host now. The gate then checks
 /// the quorum, the guests and the running tasks.
-fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
+fn may_power_off(host: &PowerOffCase<'_>) -> Result<(), StaysOn> {
     if host.rules.tier == Tier::Low {
         return Err(StaysOn::AlwaysOn);
     }
@@ -91,7 +91,7 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
 }
 
 /// What [`may_power_off`] knows about one host.
-struct HostFacts<'a> {
+struct PowerOffCase<'a> {
     name: &'a HostName,
     rules: &'a HostSettings,
     record: &'a HostRecord,
@@ -103,7 +103,7 @@ struct HostFacts<'a> {
     now: Timestamp,
 }
 
-impl HostFacts<'_> {
+impl PowerOffCase<'_> {
     /// The latest `spot down` that is in force.
     fn down_command(&self) -> Option<&Pause> {
         self.record.pauses.iter().filter(|pause| pause.is_command()).max_by_key(|pause| pause.since)
@@ -225,7 +225,8 @@ fn verdicts<'a>(
     let mut verdicts = Vec::new();
     for (name, rules) in policy.hosts() {
         let record = ledger.host(name);
-        let facts = HostFacts { name, rules, record, suspended_guests, policy, seen, ledger, now };
+        let facts =
+            PowerOffCase { name, rules, record, suspended_guests, policy, seen, ledger, now };
         verdicts.push((name, may_power_off(&facts)));
     }
     verdicts

@@ -3,7 +3,7 @@
 
 use spot_backend::RealClock;
 use spot_messages::list;
-use spot_model::{GuestFacts, GuestKind, Observation, ObservedGuest, Question, RunState};
+use spot_model::{GuestConfiguration, GuestKind, Observation, ObservedGuest, Question, RunState};
 use spot_planner::facts::{Blocker, Guest};
 use spot_planner::plan::constraints::migratable::unfit_preferred_hosts;
 use spot_planner::plan::{PlanContext, may_be_moved, plan_without_journal};
@@ -127,7 +127,7 @@ fn unfit_host(guest: Guest<'_>, why: &Blocker) -> Diagnosis {
 }
 
 /// What may go wrong in a move of a guest that `spot` cannot check beforehand.
-fn migration_risks(moved: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<Diagnosis> {
+fn migration_risks(moved: Guest<'_>, facts: &GuestConfiguration, token: &str) -> Vec<Diagnosis> {
     let guest = moved.vmid;
     let mut warnings = Vec::new();
     if !facts.optional_mounts.is_empty() {

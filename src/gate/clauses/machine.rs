@@ -8,7 +8,7 @@ use std::time::Duration;
 use spot_messages::advice;
 use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, GuestFacts, HostName, PowerDeviceKind, Question, TaskKind, Vmid};
+use spot_model::{Answer, GuestConfiguration, HostName, PowerDeviceKind, Question, TaskKind, Vmid};
 
 use super::quorum::{EvidenceState, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
@@ -204,7 +204,7 @@ fn check_guests(
 
         // A CD-ROM image matters only for a start.
         let is_busy = has_request || is_locked;
-        let uses_it = |facts: &GuestFacts| {
+        let uses_it = |facts: &GuestConfiguration| {
             facts.attached.contains(storage) || (is_busy && facts.storages.contains(storage))
         };
         match input.seen.answer(&Question::Guest(*guest), CONFIGURATION_AGE) {

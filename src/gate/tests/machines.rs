@@ -5,7 +5,10 @@ use super::*;
 /// Guest 201 is stopped, and has a disk on the machine that is to go off.
 fn with_stopped_user() -> World {
     changed(machine_off(), |w| {
-        let facts = GuestFacts { storages: ["tank".to_owned()].into(), ..GuestFacts::default() };
+        let facts = GuestConfiguration {
+            storages: ["tank".to_owned()].into(),
+            ..GuestConfiguration::default()
+        };
         w.answer(Question::Guest(Vmid(201)), Answer::Guest(facts.into()));
         w.guest(201).status = RunState::Stopped;
         host_lists_user_as(w, RunState::Stopped);

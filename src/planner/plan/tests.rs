@@ -8,7 +8,7 @@ use fastrand::Rng;
 use jiff::Timestamp;
 use spot_model::request::Request;
 use spot_model::{
-    Answer, ClockState, Gap, GuestFacts, GuestKind, HostName, Memory, Moment, Observation,
+    Answer, ClockState, Gap, GuestConfiguration, GuestKind, HostName, Memory, Moment, Observation,
     ObservedGuest, ObservedHost, PassthroughDevice, Question, Readiness, RunState, StampedAnswer,
     Tier, Vmid,
 };
@@ -176,9 +176,9 @@ fn observation(rng: &mut Rng) -> Observation {
                 mapped: false,
                 prevents_migration: true,
             };
-            let facts = GuestFacts {
+            let facts = GuestConfiguration {
                 devices: if rng.u8(..4) == 0 { vec![pci] } else { vec![] },
-                ..GuestFacts::default()
+                ..GuestConfiguration::default()
             };
             let answer = Ok(Answer::Guest(facts.into()));
             seen.answers

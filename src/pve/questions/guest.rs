@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use spot_model::{
-    Answer, GuestFacts, GuestKind, HookScript, HostName, ObservedReplication, Question,
+    Answer, GuestConfiguration, GuestKind, HookScript, HostName, ObservedReplication, Question,
     Replications, Vmid,
 };
 
@@ -75,7 +75,7 @@ impl ApiJob<'_> {
 
     /// Adds how many devices the PCI mappings of a guest have. If they cannot be read, they stay
     /// unknown.
-    async fn count_mapped_devices(&mut self, facts: &mut GuestFacts, to: &HostName) {
+    async fn count_mapped_devices(&mut self, facts: &mut GuestConfiguration, to: &HostName) {
         let listed = self.at(to, self.context.client.pci_mappings(to)).await.unwrap_or_default();
 
         for (name, mapping) in &mut facts.mappings {
@@ -88,7 +88,7 @@ impl ApiJob<'_> {
     /// Adds what the replication jobs of a guest on `host` say.
     async fn add_replications(
         &mut self,
-        facts: &mut GuestFacts,
+        facts: &mut GuestConfiguration,
         guest: Vmid,
         host: &HostName,
     ) -> Result<(), ReadError> {

@@ -8,7 +8,7 @@
 
 use spot_messages::{Text, list, text};
 use spot_model::request::Request;
-use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, TaskKind, Vmid};
+use spot_model::{GuestConfiguration, HostName, ObservedGuest, RunState, TaskKind, Vmid};
 use spot_planner::facts::guests::obstacle::migration_method;
 use spot_planner::facts::{Blocker, Guest, GuestPhase};
 use spot_planner::ledger::LeaseOrigin;
@@ -263,7 +263,7 @@ impl CommandContext<'_> {
         let runs = !phase.is_stopped();
         // Whether a container may restart depends only on its rule, everything else on its
         // configuration. If that is unknown, the plan reads it and reports the result.
-        let unknown = GuestFacts::default();
+        let unknown = GuestConfiguration::default();
         let record = self.ledger.guest(vmid);
         let guest =
             Guest { rule: Some(rule), ..Guest::without_rule(vmid, guest, record, self.seen) };

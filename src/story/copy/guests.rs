@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spot_model::{
-    Answer, GuestFacts, GuestKind, LocalVolume, Observation, ObservedGuest, Question, RunState,
-    Vmid, VolumeKind,
+    Answer, GuestConfiguration, GuestKind, LocalVolume, Observation, ObservedGuest, Question,
+    RunState, Vmid, VolumeKind,
 };
 use spot_planner::facts::GuestPhase;
 use spot_planner::ledger::{Ledger, StopCause};
@@ -86,7 +86,7 @@ fn add_volumes(
     seen: &Observation,
     vmid: Vmid,
     kind: GuestKind,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     names: &mut Names<'_>,
 ) {
     let listed = |name: &str| {
@@ -134,7 +134,12 @@ fn add_volumes(
     }
 }
 
-fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
+fn add_devices(
+    guest: &mut Value,
+    kind: GuestKind,
+    facts: &GuestConfiguration,
+    names: &mut Names<'_>,
+) {
     let blocking = || facts.devices.iter().filter(|device| device.prevents_migration);
     let has_card = blocking().any(|device| device.key.starts_with("hostpci"));
     let cards: Vec<String> = if has_card { pci_lines(facts, names) } else { Vec::new() };
@@ -154,7 +159,7 @@ fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &m
     }
 }
 
-fn pci_lines(facts: &GuestFacts, names: &mut Names<'_>) -> Vec<String> {
+fn pci_lines(facts: &GuestConfiguration, names: &mut Names<'_>) -> Vec<String> {
     let mut lines: Vec<String> =
         facts.cards.iter().map(|card| names(NameKind::Card, card)).collect();
     for (name, mapping) in &facts.mappings {

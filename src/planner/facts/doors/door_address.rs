@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::door::{OwnAddress, Sleeper};
-use spot_model::{Door, DoorTarget, GuestFacts, HostName, Mac, Observation, Tier, Vmid};
+use spot_model::{Door, DoorTarget, GuestConfiguration, HostName, Mac, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
 use crate::blocked;
@@ -144,7 +144,11 @@ pub fn wrong_address(
 
 /// The network cards of a guest. PVE does not know the MAC address of a passed-through card, so a
 /// guest with such devices is believed to have the `mac` of its door.
-pub(crate) fn cards_of(seen: &Observation, guest: Vmid, config: &GuestFacts) -> BTreeSet<Mac> {
+pub(crate) fn cards_of(
+    seen: &Observation,
+    guest: Vmid,
+    config: &GuestConfiguration,
+) -> BTreeSet<Mac> {
     let mut cards = config.macs.clone();
     if !config.devices.is_empty() {
         let doors = seen.doors.values().filter(|door| door.guest() == Some(guest));

@@ -5,7 +5,7 @@
 
 use spot_messages::{list, phrase};
 use spot_model::request::Migration;
-use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, Vmid, VolumeKind};
+use spot_model::{GuestConfiguration, GuestKind, LocalVolume, Observation, Vmid, VolumeKind};
 use spot_policy::{LocalDisks, Policy, STOP_TAG};
 
 use crate::blocked;
@@ -58,7 +58,7 @@ pub fn migration_method(
     seen: &Observation,
     guest: Guest<'_>,
     runs: bool,
-    config: &GuestFacts,
+    config: &GuestConfiguration,
 ) -> PlanResult<(Migration, bool)> {
     let mut found = Vec::new();
     if let Err(blocker) = may_restart(guest, runs)
@@ -98,7 +98,10 @@ pub fn migration_method(
 }
 
 /// A container of the HA manager that needs more time for its shutdown, by its `startup: down=`.
-fn ha_shutdown_obstacle(guest: Guest<'_>, config: &GuestFacts) -> Option<(Obstacle, Blocked)> {
+fn ha_shutdown_obstacle(
+    guest: Guest<'_>,
+    config: &GuestConfiguration,
+) -> Option<(Obstacle, Blocked)> {
     let seconds = config.shutdown_seconds.filter(|seconds| *seconds > HA_SHUTDOWN_SECONDS)?;
     (guest.kind == GuestKind::Ct && guest.ha.is_some()).then(|| {
         (Obstacle::SlowShutdown, blocked!("obstacle/ha_timeout", guest = guest.vmid, seconds))
@@ -223,12 +226,12 @@ pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
-pub fn needs_replica(guest: Guest<'_>, config: &GuestFacts) -> bool {
+pub fn needs_replica(guest: Guest<'_>, config: &GuestConfiguration) -> bool {
     local_disks(guest) == LocalDisks::Replicated && !has_only_small_volumes(config)
 }
 
 /// Whether a guest has no local volumes of its own but a few megabytes, which go along.
-fn has_only_small_volumes(config: &GuestFacts) -> bool {
+fn has_only_small_volumes(config: &GuestConfiguration) -> bool {
     config.local.iter().all(|volume| volume.kind.is_small() || belongs_to_host(volume.kind))
 }
 
@@ -241,14 +244,14 @@ fn local_disks(guest: Guest<'_>) -> LocalDisks {
     guest.rule.map_or(LocalDisks::Replicated, |rule| rule.local_disks)
 }
 
-fn is_replicated(config: &GuestFacts, local: &LocalVolume) -> bool {
+fn is_replicated(config: &GuestConfiguration, local: &LocalVolume) -> bool {
     local.replicated && !config.replicated_to.is_empty()
 }
 
 /// A volume that `local_disks:` does not let go along.
 fn volume_obstacle_by_rule(
     owner: Guest<'_>,
-    config: &GuestFacts,
+    config: &GuestConfiguration,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
     let kind = local.kind;
@@ -288,7 +291,7 @@ fn volume_obstacle_by_rule(
 fn volume_obstacle_by_pve(
     seen: &Observation,
     owner: Guest<'_>,
-    config: &GuestFacts,
+    config: &GuestConfiguration,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
     let guest = owner.vmid;
@@ -360,8 +363,10 @@ mod tests {
             linked: false,
             bytes: None,
         };
-        let config =
-            GuestFacts { local: volumes.iter().map(volume).collect(), ..GuestFacts::default() };
+        let config = GuestConfiguration {
+            local: volumes.iter().map(volume).collect(),
+            ..GuestConfiguration::default()
+        };
         let guest = Facts::new(&policy, &seen, &ledger, now.civil).guest(Vmid(201)).unwrap();
 
         migration_method(&seen, guest, true, &config)

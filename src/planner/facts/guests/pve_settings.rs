@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use spot_model::{GuestFacts, GuestKind, HostName, Observation, Vmid};
+use spot_model::{GuestConfiguration, GuestKind, HostName, Observation, Vmid};
 
 use crate::facts::input::dependencies::Dependencies;
 
@@ -93,7 +93,7 @@ impl StartupProposal<'_> {
 fn set_startup(
     guest: Vmid,
     kind: GuestKind,
-    config: &GuestFacts,
+    config: &GuestConfiguration,
     order: u32,
     up_seconds: Option<u32>,
 ) -> String {
@@ -130,7 +130,8 @@ guests: [{ match: { vmid: 101 }, needs: 100 }, { match: { vmid: 102 }, needs: 10
         for ((host, onboot, startup_order), vmid) in guests.into_iter().zip((100..).map(Vmid)) {
             let guest = ObservedGuest::plain(GuestKind::Vm, host.into(), RunState::Running);
             seen.guests.insert(vmid, guest);
-            let config = GuestFacts { onboot, startup_order, ..GuestFacts::default() };
+            let config =
+                GuestConfiguration { onboot, startup_order, ..GuestConfiguration::default() };
             let answer = Ok(Answer::Guest(config.into()));
             seen.answers.insert(Question::Guest(vmid), StampedAnswer { asked, answer });
         }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use spot_model::{GuestFacts, Observation, Vmid};
+use spot_model::{GuestConfiguration, Observation, Vmid};
 
 use super::host_mounts::mount_points;
 use crate::ledger::Ledger;
@@ -75,7 +75,7 @@ impl<'a> GuestStorages<'a> {
 /// Whether a guest that needs a storage or another guest has "Start at boot".
 pub fn starts_at_boot(seen: &Observation, ledger: &Ledger, vmid: Vmid) -> bool {
     match seen.guest_facts(vmid) {
-        Some(GuestFacts { onboot, .. }) => *onboot,
+        Some(GuestConfiguration { onboot, .. }) => *onboot,
         None => ledger.start_needs.get(&vmid).is_some_and(|needs| needs.onboot),
     }
 }

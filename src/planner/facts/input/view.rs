@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::request::Move;
 use spot_model::{
-    BackupRun, GuestFacts, HostName, Observation, ObservedGuest, RunState, Tier, Vmid,
+    BackupRun, GuestConfiguration, HostName, Observation, ObservedGuest, RunState, Tier, Vmid,
 };
 use spot_policy::calendar::Opening;
 use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, ScheduledWindow};
@@ -74,9 +74,9 @@ impl<'a> Guest<'a> {
     }
 
     /// Its configuration, if it was read on its present host.
-    pub fn facts(self, seen: &Observation) -> Option<&GuestFacts> {
+    pub fn facts(self, seen: &Observation) -> Option<&GuestConfiguration> {
         let is_from_present_host =
-            |facts: &&GuestFacts| facts.on.as_ref().is_none_or(|on| *on == self.seen.host);
+            |facts: &&GuestConfiguration| facts.on.as_ref().is_none_or(|on| *on == self.seen.host);
         seen.guest_facts(self.vmid).filter(is_from_present_host)
     }
 

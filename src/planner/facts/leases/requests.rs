@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{GuestFacts, HostName, RunState};
+use spot_model::{GuestConfiguration, HostName, RunState};
 
 use super::active;
 use crate::facts::guests::obstacle::migration_method;
@@ -205,7 +205,7 @@ impl<'a> GuestRequest<'a> {
         // A stopped guest is not started on a host that its rule does not name. Its obstacle is
         // reported instead.
         let may_run_here = runs || guest.preferred_hosts().contains(host);
-        let unknown = GuestFacts::default();
+        let unknown = GuestConfiguration::default();
         let method =
             migration_method(facts.seen, guest, runs, guest.facts(facts.seen).unwrap_or(&unknown));
         let stays = is_bound || (may_run_here && matches!(method, Err(Blocker::Intrinsic(_))));

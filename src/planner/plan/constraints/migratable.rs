@@ -10,7 +10,7 @@ use std::time::Duration;
 use spot_messages::phrase;
 use spot_model::request::Migration;
 use spot_model::{
-    Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
+    Answer, GuestConfiguration, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
     REPORTED_WITHIN, RunState, StampedAnswer, Vmid,
 };
 use spot_policy::{Qnetd, Serves};
@@ -45,7 +45,7 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
     // for that.
     if may_restart(guest, runs).is_err() {
         read_configuration_for_remedy(ctx, guest);
-        let unknown = GuestFacts::default();
+        let unknown = GuestConfiguration::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
     }
 
@@ -108,7 +108,7 @@ fn device_votes_are_needed(ctx: &PlanContext<'_>, votes: u32, leaving: Option<&H
 fn storages_allow(
     seen: &Observation,
     guest: Guest<'_>,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     target: &HostName,
 ) -> PlanResult {
     if let Some(why) = facts.barred.get(target) {
@@ -349,7 +349,7 @@ pub fn may_arrive(
 fn processor_allows(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     target: &HostName,
 ) -> PlanResult {
     if !processor::depends_on_processor(facts) {
@@ -378,7 +378,10 @@ pub fn why_configuration_unknown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blo
 }
 
 /// A guest's configuration, if known; if it is missing or old, it is asked for.
-pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
+pub fn configuration<'a>(
+    ctx: &PlanContext<'a>,
+    guest: Guest<'_>,
+) -> Option<&'a GuestConfiguration> {
     let question = Question::Guest(guest.vmid);
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_for_configuration(guest.vmid);

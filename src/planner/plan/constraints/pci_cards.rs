@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{GuestFacts, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, Vmid};
+use spot_model::{GuestConfiguration, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::inhibit::{DrainPhase, inhibitors};
 use super::known::is_configuration_read;
@@ -35,7 +35,8 @@ pub fn holders<'a>(
 
     for (name, mapping) in &wanting.mappings {
         let devices = pci_mappings::device_count(ctx.ledger, host, name, mapping);
-        let taken_by = |facts: &GuestFacts| facts.mappings.get(name).map_or(0, |used| used.takes);
+        let taken_by =
+            |facts: &GuestConfiguration| facts.mappings.get(name).map_or(0, |used| used.takes);
 
         let users = rest.iter().filter(|(_, facts)| taken_by(facts) > 0).map(|(user, _)| user.vmid);
         if mapping.devices.is_empty() && went_down_beside(guest, users) {
@@ -113,7 +114,7 @@ pub fn are_holders_known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> 
     are_all_read
 }
 
-fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
+fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestConfiguration> {
     ctx.seen.guest_facts(vmid).filter(|facts| facts.has_cards())
 }
 

@@ -14,7 +14,7 @@
 //! and a powerful AMD host depend on it. `spot check --live` says that this is not guaranteed.
 
 use spot_model::processor::{CpuModel, CpuVendor};
-use spot_model::{GuestFacts, HostName};
+use spot_model::{GuestConfiguration, HostName};
 
 /// What each level requires beyond the one before it, with Linux's names of the flags (x86-64
 /// psABI; `abm` is lzcnt).
@@ -90,7 +90,7 @@ fn requirement_of(cpu: Option<&str>) -> CpuRequirement {
 }
 
 /// Whether a guest's processor type depends on the processor; if not, none is asked for.
-pub fn depends_on_processor(facts: &GuestFacts) -> bool {
+pub fn depends_on_processor(facts: &GuestConfiguration) -> bool {
     match requirement_of(facts.cpu.as_deref()) {
         CpuRequirement::Nothing => false,
         CpuRequirement::Alike | CpuRequirement::MadeBy(_) | CpuRequirement::Flags(_) => true,
@@ -100,7 +100,7 @@ pub fn depends_on_processor(facts: &GuestFacts) -> bool {
 /// Why a VM that runs on `from` cannot continue on `to`, the processor of `target`, as a predicate:
 /// `uses the CPU model of its host (cpu: host), and …`.
 pub fn incompatibility(
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     from: &CpuModel,
     to: &CpuModel,
     target: &HostName,
@@ -165,7 +165,8 @@ mod tests {
     }
 
     fn describe(cpu: Option<&str>, from: &CpuModel, to: &CpuModel) -> Option<String> {
-        let facts = GuestFacts { cpu: cpu.map(str::to_owned), ..GuestFacts::default() };
+        let facts =
+            GuestConfiguration { cpu: cpu.map(str::to_owned), ..GuestConfiguration::default() };
         incompatibility(&facts, from, to, &"host3".into())
     }
 

@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use spot_messages::about;
-use spot_model::{GuestFacts, GuestKind, HostName, ObservedTask, TaskKind, Tier, Vmid};
+use spot_model::{GuestConfiguration, GuestKind, HostName, ObservedTask, TaskKind, Tier, Vmid};
 use spot_policy::{OrElse, Otherwise};
 
 use crate::facts::leases::for_guest;
@@ -54,7 +54,7 @@ pub fn may_go_anywhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// PVE hibernates no container, no guest of the HA manager, and no device's state. Without `facts`,
 /// no device is assumed.
-pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestFacts>) -> bool {
+pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestConfiguration>) -> bool {
     guest.kind == GuestKind::Vm
         && guest.ha.is_none()
         && facts.is_none_or(|facts| facts.blocks_hibernation().is_none())

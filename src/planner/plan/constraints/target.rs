@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use spot_messages::{list, phrase};
 use spot_model::request::{Migration, Request};
-use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
+use spot_model::{Answer, Equipment, GuestConfiguration, HostName, Question};
 
 use crate::facts::guests::obstacle::or_shut_down;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
@@ -54,7 +54,7 @@ pub fn has_same_architecture(
 pub fn has_bridges(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     how: Migration,
     target: &HostName,
 ) -> PlanResult {
@@ -96,7 +96,7 @@ fn max_age_of_lack(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -
 pub fn has_machine_version(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     target: &HostName,
 ) -> PlanResult {
     let Some(machine) = &facts.machine else { return Ok(()) };
@@ -153,7 +153,7 @@ fn can_report(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 pub fn has_hook_script(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    facts: &GuestFacts,
+    facts: &GuestConfiguration,
     target: &HostName,
 ) -> PlanResult {
     let Some(script) = facts.hook_script.as_ref().filter(|script| !script.is_on.is_empty()) else {

@@ -284,8 +284,8 @@ fn edge_is_near(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 #[cfg(test)]
 mod tests {
     use spot_model::{
-        Answer, GuestFacts, LocalVolume, Moment, Observation, ObservedGuest, PassthroughDevice,
-        VolumeKind,
+        Answer, GuestConfiguration, LocalVolume, Moment, Observation, ObservedGuest,
+        PassthroughDevice, VolumeKind,
     };
     use spot_policy::text::{PolicyFile, read};
 
@@ -310,7 +310,7 @@ guests:
         kind: GuestKind,
         host: &str,
         ha: bool,
-        config: &GuestFacts,
+        config: &GuestConfiguration,
     ) -> String {
         let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
         let policy = reading.policy.unwrap();
@@ -334,16 +334,16 @@ guests:
 
     #[test]
     fn the_forecast_names_guests_that_will_not_migrate() {
-        let plain = GuestFacts::default();
-        let pci = GuestFacts {
+        let plain = GuestConfiguration::default();
+        let pci = GuestConfiguration {
             devices: vec![PassthroughDevice {
                 key: "hostpci0".into(),
                 mapped: false,
                 prevents_migration: true,
             }],
-            ..GuestFacts::default()
+            ..GuestConfiguration::default()
         };
-        let disk = GuestFacts {
+        let disk = GuestConfiguration {
             local: vec![LocalVolume {
                 name: "local-zfs:vm-201-disk-0".into(),
                 kind: VolumeKind::Disk,
@@ -351,18 +351,20 @@ guests:
                 linked: false,
                 bytes: None,
             }],
-            ..GuestFacts::default()
+            ..GuestConfiguration::default()
         };
         let no_storage = |host: &str| (HostName::from(host), "it has no storage fast".to_owned());
-        let kept = GuestFacts {
+        let kept = GuestConfiguration {
             barred: [no_storage("host1"), no_storage("host3")].into(),
-            ..GuestFacts::default()
+            ..GuestConfiguration::default()
         };
-        let kept_from_one =
-            GuestFacts { barred: [no_storage("host1")].into(), ..GuestFacts::default() };
-        let replicated = GuestFacts {
+        let kept_from_one = GuestConfiguration {
+            barred: [no_storage("host1")].into(),
+            ..GuestConfiguration::default()
+        };
+        let replicated = GuestConfiguration {
             replication_targets: [HostName::from("host2")].into(),
-            ..GuestFacts::default()
+            ..GuestConfiguration::default()
         };
         let vm = GuestKind::Vm;
         let ct = GuestKind::Ct;

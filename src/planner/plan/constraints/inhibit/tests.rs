@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_model::{
-    BackupJob, BackupSelection, GuestFacts, GuestKind, HaStatus, Moment, Observation, ObservedCeph,
-    ObservedGuest, ObservedHost, ObservedReplication, ObservedTask, Replications, RunState,
-    StampedAnswer, StorageConfig, TaskKind, TaskStarter, Vmid,
+    BackupJob, BackupSelection, GuestConfiguration, GuestKind, HaStatus, Moment, Observation,
+    ObservedCeph, ObservedGuest, ObservedHost, ObservedReplication, ObservedTask, Replications,
+    RunState, StampedAnswer, StorageConfig, TaskKind, TaskStarter, Vmid,
 };
 use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
@@ -51,7 +51,11 @@ fn quiet() -> Observation {
     *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
 
     for vmid in [Vmid(101), Vmid(201)] {
-        answer(&mut seen, Question::Guest(vmid), Answer::Guest(GuestFacts::default().into()));
+        answer(
+            &mut seen,
+            Question::Guest(vmid),
+            Answer::Guest(GuestConfiguration::default().into()),
+        );
     }
     let check = Question::Check { host: "host2".into(), check: "games".into() };
     answer(&mut seen, check, Answer::Check(false));
@@ -152,8 +156,10 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
         ..Replications::default()
     });
     let enabled = StorageConfig::plain("nfs");
-    let uses =
-        spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
+    let uses = spot_model::GuestConfiguration {
+        storages: ["media".to_owned()].into(),
+        ..Default::default()
+    };
 
     vec![
         ("backups", "", with(&|seen| seen.tasks.push(task("host2", "vzdump", "201"))), Pending),

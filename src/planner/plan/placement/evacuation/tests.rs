@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_model::{
-    Answer, GuestFacts, GuestKind, Memory, Moment, Observation, ObservedGuest, ObservedHost,
-    PassthroughDevice, Question, RunState, StampedAnswer, Vmid,
+    Answer, GuestConfiguration, GuestKind, Memory, Moment, Observation, ObservedGuest,
+    ObservedHost, PassthroughDevice, Question, RunState, StampedAnswer, Vmid,
 };
 
 use self::Outcome::{Hibernates, IsWaitedFor, KeepsHostOn, Moves, ShutsDown, Undecided};
@@ -41,7 +41,7 @@ enum Outcome {
 struct TestGuest {
     observed: ObservedGuest,
     /// `None`: it has not been read.
-    configuration: Option<GuestFacts>,
+    configuration: Option<GuestConfiguration>,
     record: GuestRecord,
     serves_qdevice: bool,
 }
@@ -57,7 +57,7 @@ fn guest(kind: GuestKind, status: &str) -> TestGuest {
             memory_bytes: Some(2 << 30),
             ..ObservedGuest::plain(kind, "host2".into(), RunState::parse(status))
         },
-        configuration: Some(GuestFacts::default()),
+        configuration: Some(GuestConfiguration::default()),
         record: GuestRecord::default(),
         serves_qdevice: false,
     }
@@ -70,7 +70,10 @@ fn vm() -> TestGuest {
 fn vm_with_device(key: &str) -> TestGuest {
     let devices =
         vec![PassthroughDevice { key: key.into(), mapped: false, prevents_migration: true }];
-    TestGuest { configuration: Some(GuestFacts { devices, ..GuestFacts::default() }), ..vm() }
+    TestGuest {
+        configuration: Some(GuestConfiguration { devices, ..GuestConfiguration::default() }),
+        ..vm()
+    }
 }
 
 fn vm_that_failed(attempt: AttemptKind, minutes_ago: u64) -> TestGuest {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, coded};
-use spot_model::{GuestFacts, HostName};
+use spot_model::{GuestConfiguration, HostName};
 
 use crate::facts::Guest;
 use crate::facts::guests::obstacle::migration_method;
@@ -156,7 +156,7 @@ fn was_stay_unscheduled(ctx: &PlanContext<'_>, guest: Guest<'_>, arrived: Timest
 
 /// A fetched guest starts where it lies, so it must be able to migrate while it runs.
 fn can_leave_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let unknown = GuestFacts::default();
+    let unknown = GuestConfiguration::default();
     migration_method(ctx.seen, guest, true, guest.facts(ctx.seen).unwrap_or(&unknown)).is_ok()
 }
 
