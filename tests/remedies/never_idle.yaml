@@ -13,11 +13,12 @@ base:
     hosts:
       host1: { tier: low }
       host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
-    guests: [&others { match: { any: true }, otherwise: shutdown, in_use: wait }]
+    guests: [&others { match: { any: true }, otherwise: shutdown }]
     policies: [{ name: hours, hosts: [host2], run: [{ from: "22:30", to: "23:00" }] }]
   begins: Mon 22:00
-  ends: Thu 06:00
-  expect: [{ warned: [stays_on_daily], of: [host2] }]
+  ends: Wed 00:00
+  # The sleep is first due on Monday at 23:00.
+  expect: [{ from: "Tue 22:25", warned: [stays_on_daily], of: [host2] }]
 
 cases:
   - name: an idle VM under a shared rule
@@ -27,7 +28,7 @@ cases:
     says:
       - guest 200 is never idle. Even at its quietest it reaches 13 % CPU (busy from 10 %)
       - if that is real work, nothing needs changing
-      - "`- { match: { vmid: [200] }, otherwise: \"shutdown\", in_use: { cpu: 20%, traffic: 1 MB/s, sent: 30 kB/s } }`"
+      - "`- { match: { vmid: [200] }, otherwise: \"shutdown\", in_use: { cpu: 20% } }`"
       - still wait for a stream or a download, but not for a job below 20 % CPU
     real_uses:
       - { guest: 200, cpu: 50%, network: 2 kB/s }
@@ -51,31 +52,29 @@ cases:
       - 190 kB/s of network and disk traffic (busy from 100 kB/s)
       - replace the rule at
       - "pinned: true"
-      - "in_use: { traffic: 760 kB/s, sent: \"500 kbit/s\", quiet_for:"
+      - "in_use: { traffic: 760 kB/s, "
+      - "sent: \"500 kbit/s\""
+      - "quiet_for: \"10m\""
       - not for a download or upload that adds less than 570 kB/s
     real_uses: [{ guest: 200, cpu: 4%, network: 80 kB/s, disk: 150 kB/s }]
 
   - name: a guest that always seeds
     story:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 200 kB/s } }]
-      ends: Tue 06:00
-      expect: [{ warned: [always_sends], of: [200] }]
-    warning: always_sends
+    warning: stays_on_daily
     says:
       - 200 kB/s sent (busy from 30 kB/s)
-      - "in_use: { cpu: 10%, traffic: 1 MB/s, sent: 300 kB/s }"
+      - "in_use: { sent: 300 kB/s }"
       - not for a stream that adds less than 100 kB/s, such as music
     real_uses: [{ guest: 200, cpu: 5%, network: 450 kB/s }]
 
   - name: a guest that always sends more than its own threshold
     story:
       policy:
-        guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { sent: 20 kB/s } }, *others]
+        guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { cpu: ignore, sent: 20 kB/s } }, *others]
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 30%, network: 40 kB/s } }]
-      ends: Tue 06:00
-      expect: [{ warned: [always_sends], of: [200] }]
-    warning: always_sends
-    says: ["in_use: { sent: 60 kB/s }"]
+    warning: stays_on_daily
+    says: ["in_use: { sent: 60 kB/s, cpu: \"ignore\" }"]
     never_says: [music]
     real_uses: [{ guest: 200, cpu: 30%, network: 80 kB/s }]
 
@@ -86,9 +85,7 @@ cases:
       events:
         - { at: "Mon 19:10", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
         - { at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 900 kB/s } }
-      ends: Tue 06:00
-      expect: [{ warned: [always_sends], of: [200] }]
-    warning: always_sends
+    warning: stays_on_daily
     says: [nothing needs changing]
     # A threshold above this load would cut off every later film.
     pastes: 0
@@ -100,7 +97,7 @@ cases:
         - *music
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 1%, network: 0 kB/s } }]
     warning: stays_on_daily
-    says: [28 % CPU in short peaks, "in_use: { cpu: 42%, traffic: 1 MB/s, sent: 30 kB/s }"]
+    says: [28 % CPU in short peaks, "in_use: { cpu: 42% }"]
     real_uses: [{ guest: 200, cpu: 3%, network: 500 kB/s }]
 
   - name: a guest whose load wavers
@@ -110,7 +107,7 @@ cases:
         - *music
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 11%, network: 0 kB/s } }]
     warning: stays_on_daily
-    says: ["in_use: { cpu: 32%, traffic: 1 MB/s, sent: 30 kB/s }"]
+    says: ["in_use: { cpu: 32% }"]
     real_uses: [{ guest: 200, cpu: 11%, network: 40 kB/s }]
 
   - name: a guest whose traffic comes in bursts
@@ -124,12 +121,12 @@ cases:
     story:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 95%, network: 0 kB/s } }]
     warning: stays_on_daily
-    says: [95 % CPU, "in_use: { traffic: 1 MB/s, sent: 30 kB/s }", not for a job that only computes]
+    says: [95 % CPU, "in_use: { cpu: ignore }", not for a job that only computes]
     real_uses: [{ guest: 200, cpu: 95%, network: 40 kB/s }]
 
   - name: a guest whose only sign is beyond the reach of a use
     story:
-      policy: { guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { cpu: 50% } }, *others] }
+      policy: { guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { cpu: 50%, traffic: ignore, sent: ignore } }, *others] }
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 95% } }]
     warning: stays_on_daily
     says: [in_use.when, "in_use: ignore"]
@@ -143,13 +140,13 @@ cases:
         - { vmid: 203, kind: vm, name: k3s-3, cores: 2, habits: [{ from: "00:00", for: 24h, cpu: 14%, network: 120 kB/s }], host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
       events:
         - { at: "Mon 22:35", load: { guest: 200, cpu: 13%, network: 0 kB/s } }
-        - { at: "Wed 22:40", load: { guest: 201, cpu: 3%, network: 2 MB/s } }
+        - { at: "Tue 22:40", load: { guest: 201, cpu: 3%, network: 2 MB/s } }
     warning: stays_on_daily
     says:
       - because guest 200, guest 202 and guest 203 are never idle
       - "`spot why host2`"
       - "cpu: 27%"
-      - "in_use: { cpu: 21%, traffic: 1 MB/s, sent: 180 kB/s }"
+      - "in_use: { cpu: 21%, sent: 180 kB/s }"
     never_says: [guest 201]
     pastes: 3
     real_uses: [{ guest: 200, cpu: 15%, network: 500 kB/s }]
@@ -160,8 +157,9 @@ cases:
         - { at: "Mon 22:35", load: { guest: 200, cpu: 4%, network: 10 MB/s } }
         - { at: "Wed 22:35", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
         - { at: "Wed 22:40", load: { guest: 201, cpu: 3%, network: 2 MB/s } }
+      ends: Thu 06:00
     warning: stays_on_daily
-    says: [h for guest 200 and, h for guest 201]
+    says: [because guest 200 kept it busy]
     never_says: [never idle]
     pastes: 0
 
@@ -173,7 +171,7 @@ cases:
         - { at: "Thu 18:30", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
       ends: Thu 21:00
     warning: stays_on_daily
-    says: [h for guest 200]
+    says: [because guest 200 kept it busy]
     never_says: [never idle]
     pastes: 0
 
@@ -185,6 +183,8 @@ cases:
         - { vmid: 202, kind: ct, name: c, spikes: { every: 1h, for: 3m, offset: 30m }, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
         - { vmid: 203, kind: ct, name: d, spikes: { every: 1h, for: 3m, offset: 45m }, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
       events: []
+      # No single use lasts a day, so three sleeps must be missed.
+      ends: Thu 23:00
     warning: stays_on_daily
     says: [for guest 200, for guest 201, for guest 202, for guest 203]
     never_says: [never idle, for hours]

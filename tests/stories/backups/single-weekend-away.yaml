@@ -40,4 +40,3 @@ expect:
   - { from: "Thu 02:00", backed_up: [110] }
   - { from: "Mon 13:00", at_most: { notices: 2 } }
   - { warned: [backup_held_off] }
-  - { warned: [goes_off], of: [host1] }

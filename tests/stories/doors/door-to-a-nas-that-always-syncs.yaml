@@ -1,5 +1,5 @@
-# A guest sends 100 kB/s without end. That keeps its host on for six hours after the door, and the owner is warned. The next
-# wake is short. Once the guest has been seen quiet, the same rate counts as use again.
+# A guest sends 100 kB/s without end. That keeps its host on after the door, and the owner is warned after a day. With
+# `sent: ignore` the host sleeps, and the next wake is short.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 200, kind: vm, name: jellyfin, host: host3, state: stopped, disks: [{ storage: nas }] }]
@@ -18,16 +18,12 @@ events:
   - { at: "Mon 19:45", door: films }
   - { at: "Mon 19:49", load: { guest: 200, network: 100 kB/s } }
   - { at: "Mon 23:00", service_down: 2m }
-  - { at: "Tue 03:00", door: films }
-  - { at: "Tue 04:00", up: 200, for: 40m }
-  - { at: "Tue 04:01", load: { guest: 200, network: 0 kB/s } }
-  - { at: "Tue 05:00", door: films }
-  - { at: "Tue 05:04", load: { guest: 200, network: 100 kB/s } }
-ends: Tue 06:00
+  - { at: "Tue 21:00", policy: { guests: [{ match: { vmid: [200] }, prefer: [host3], otherwise: shutdown, in_use: { sent: ignore } }] } }
+  - { at: "Tue 23:00", door: films }
+ends: Tue 23:59
 expect:
-  - { from: "Mon 19:50", until: "Tue 01:50", running: [200] }
-  - { from: "Tue 02:10", until: "Tue 02:59", off: [host3] }
-  - { at: "Tue 03:06", running: [200] }
-  - { from: "Tue 03:25", until: "Tue 03:59", off: [host3] }
-  - { from: "Tue 05:05", running: [200] }
-  - { warned: [always_sends, goes_off] }
+  - { from: "Mon 19:50", until: "Tue 21:00", running: [200] }
+  - { from: "Tue 19:45", until: "Tue 21:00", warned: [stays_on_daily], of: [host3] }
+  - { from: "Tue 22:00", until: "Tue 22:59", off: [host3] }
+  - { at: "Tue 23:06", running: [200] }
+  - { from: "Tue 23:25", off: [host3] }

@@ -40,4 +40,3 @@ expect:
   - { at: "Mon 23:20", running: [110, 111] }
   - { from: "Tue 00:30", off: [host2] }
   - { from: "Mon 13:00", at_most: { notices: 0 } }
-  - { warned: [goes_off], of: [host2] }

@@ -11,7 +11,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
-    - { match: { vmid: [130] }, otherwise: shutdown, in_use: wait }
+    - { match: { vmid: [130] }, otherwise: shutdown, in_use: { at_most: 6h } }
     - { match: { any: true }, otherwise: shutdown }
   policies:
     - { name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }

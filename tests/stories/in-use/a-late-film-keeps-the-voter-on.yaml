@@ -25,4 +25,3 @@ events: [{ at: "Mon 21:30", signal: { streams: 1 } }]
 ends: Mon 23:45
 expect:
   - { from: "Mon 17:10", running: { 201: host3 } }
-  - { warned: [goes_off], of: [host2] }

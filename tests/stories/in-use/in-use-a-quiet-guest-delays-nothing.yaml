@@ -1,4 +1,4 @@
-# The film has ended more than twenty minutes before the window closes. A busy guest without `in_use`, and one that
+# The film has ended more than twenty minutes before the window closes. A busy guest with `in_use: ignore`, and one that
 # migrates live, delay nothing either.
 home: pair
 guests:
@@ -12,9 +12,9 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
   guests:
-    - { match: { name: jellyfin }, prefer: [host2], otherwise: shutdown, in_use: wait }
-    - { match: { name: render }, otherwise: shutdown }
-    - { match: { name: office }, prefer: [host2, host1], otherwise: shutdown, in_use: wait }
+    - { match: { name: jellyfin }, prefer: [host2], otherwise: shutdown }
+    - { match: { name: render }, otherwise: shutdown, in_use: ignore }
+    - { match: { name: office }, prefer: [host2, host1], otherwise: shutdown }
   policies:
     - { name: evening, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }
 begins: Fri 22:10

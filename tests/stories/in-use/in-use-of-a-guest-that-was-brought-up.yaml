@@ -1,4 +1,4 @@
-# A guest that a person brought up keeps its 24 hours with `in_use`, and is judged by the measures of its rule.
+# A guest that a person brought up is waited for long after its lease, and is judged by the measures of its rule.
 home: pair
 hosts: [{ name: host2, state: off }]
 guests:
@@ -10,7 +10,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true, lease: 30m }
   guests:
-    - { match: { name: jellyfin }, prefer: [host2], otherwise: shutdown, in_use: { traffic: 20 kB/s } }
+    - { match: { name: jellyfin }, prefer: [host2], otherwise: shutdown, in_use: { traffic: 20 kB/s, cpu: ignore } }
 begins: Fri 11:55
 events:
   - { at: "Fri 12:00", up: 103 }

@@ -15,7 +15,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown, in_use: { at_most: 6h } }
   policies:
     - { name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }
     - { name: backups, hosts: [host2], for_backups: { storage: local } }

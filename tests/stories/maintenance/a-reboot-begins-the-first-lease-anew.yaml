@@ -14,4 +14,3 @@ ends: Mon 22:30
 expect:
   - { from: "Mon 18:05", until: "Mon 21:59", on: [host1] }
   - { from: "Mon 22:15", off: [host1] }
-  - { warned: [goes_off], of: [host1] }

@@ -45,4 +45,3 @@ expect:
   off:
   - host3
   - host2
-- { warned: [goes_off], of: [host3] }

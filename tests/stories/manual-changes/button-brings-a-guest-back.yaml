@@ -14,4 +14,3 @@ ends: Mon 16:00
 expect:
   - { at: "Mon 14:00", off: [host2] }
   - { at: "Mon 15:30", running: { 130: host2 } }
-  - { warned: [goes_off], of: [host2] }

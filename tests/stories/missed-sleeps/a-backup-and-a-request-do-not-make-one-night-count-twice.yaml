@@ -1,4 +1,5 @@
-# A backup and a request interrupt each wait. The warning still comes in the third night, and no earlier.
+# A backup and a request interrupt each wait. The warning still comes a day after the sleep was first due, and no
+# earlier.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -12,7 +13,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies:
     - { name: hours, hosts: [host2], run: [{ from: "22:00", to: "23:00" }] }
     - { name: backups, hosts: [host2], for_backups: { storage: local } }
@@ -21,7 +22,6 @@ events:
   - { at: "Mon 22:10", load: { guest: 200, cpu: 18% } }
   - { at: "Tue 00:30", up: host2, for: 30m }
   - { at: "Wed 00:30", up: host2, for: 30m }
-ends: Thu 06:00
+ends: Wed 06:00
 expect:
-  - { from: "Thu 04:55", warned: [stays_on_daily], of: [host2] }
-  - { warned: [goes_off] }
+  - { from: "Tue 22:55", until: "Tue 23:30", warned: [stays_on_daily], of: [host2] }

@@ -11,7 +11,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
@@ -21,5 +21,4 @@ events:
 ends: Fri 02:00
 expect:
   - { at: "Fri 00:55", running: [200] }
-  - { warned: [goes_off], of: [200] }
   - { warned: [stays_on_daily], of: [host2] }

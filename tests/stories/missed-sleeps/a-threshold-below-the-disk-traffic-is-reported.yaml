@@ -1,4 +1,5 @@
-# After `always_sends`, the owner sets `traffic` to 2.5 times the rate in PVE's network graph. But `traffic` also counts disks.
+# After the warning, the owner sets `sent` and `traffic` to 2.5 times the rate in PVE's network graph. But `traffic`
+# also counts disks, so the warning is not over.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -11,15 +12,13 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
   - { at: "Mon 17:10", load: { guest: 200, cpu: 4%, network: 40 kB/s, disk: 150 kB/s } }
-  - { at: "Wed 18:00", policy: { guests: [{ match: { vmid: [200] }, otherwise: shutdown, in_use: { traffic: 100 kB/s } }] } }
-ends: Sun 06:00
+  - { at: "Wed 18:00", policy: { guests: [{ match: { vmid: [200] }, otherwise: shutdown, in_use: { traffic: 100 kB/s, sent: 100 kB/s } }] } }
+ends: Fri 06:00
 expect:
-  - { at: "Tue 23:30", off: [host2] }
-  - { warned: [stays_on_daily], of: [host2] }
-  - { warned: [always_sends], of: [200] }
-  - { warned: [goes_off], of: [200] }
+  - { from: "Tue 22:55", until: "Tue 23:30", warned: [stays_on_daily], of: [host2] }
+  - { from: "Mon 17:10", on: [host2], not_over: [host2] }

@@ -1,4 +1,5 @@
-# An empty game server idles at 18 % of two cores, so every wait runs to its limit. After three nights the owner is told.
+# An empty game server idles at 18 % of two cores, so its host never sleeps. The owner is warned after a day, and not
+# again in the following nights.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -11,12 +12,12 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
   - { at: "Mon 17:10", load: { guest: 200, cpu: 18% } }
 ends: Fri 06:00
 expect:
-  - { warned: [stays_on_daily], of: [host2] }
-  - { warned: [goes_off], of: [200] }
+  - { from: "Mon 17:10", running: [200] }
+  - { from: "Tue 22:55", until: "Tue 23:30", warned: [stays_on_daily], of: [host2] }

@@ -1,4 +1,5 @@
-# host2 has hours only on Mondays, and its `idle` waits for a busy guest without a limit. After three more days the owner is told.
+# host2 has hours only on Mondays, and its `idle` waits for a busy guest. After a day without a window the owner is
+# told.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -11,13 +12,13 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, idle: { below: 10%, for: 30m } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies:
     - { name: hours, hosts: [host2], run: [{ from: "Mon 22:00", for: 1h }] }
 begins: Mon 21:30
 events:
   - { at: "Mon 22:10", load: { guest: 200, cpu: 18% } }
-ends: Fri 00:00
+ends: Wed 00:00
 expect:
-  - { from: "Mon 21:30", until: "Thu 22:55", at_most: { notices: 0 } }
-  - { from: "Thu 22:55", warned: [stays_on_daily], of: [host2] }
+  - { from: "Mon 21:30", until: "Tue 22:55", at_most: { notices: 0 } }
+  - { from: "Tue 22:55", warned: [stays_on_daily], of: [host2] }

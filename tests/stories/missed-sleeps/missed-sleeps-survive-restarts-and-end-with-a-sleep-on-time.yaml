@@ -11,7 +11,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies:
     - { name: hours, hosts: [host2], run: [{ from: "06:00", to: "01:00" }] }
 begins: Mon 21:30
@@ -21,10 +21,10 @@ events:
   - { at: "Wed 03:00", service_down: 5m }
   - { at: "Thu 12:00", service_down: 5m }
   - { at: "Fri 01:30", down: host2, yes: true }
-  - { at: "Fri 12:00", policy: { guests: [{ match: { any: true }, otherwise: shutdown, in_use: { cpu: 27%, traffic: 50 kB/s } }] } }
+  - { at: "Fri 12:00", policy: { guests: [{ match: { any: true }, otherwise: shutdown, in_use: { cpu: 27% } }] } }
 ends: Sat 02:00
 expect:
-  - { from: "Mon 21:30", until: "Thu 05:55", at_most: { notices: 0 } }
-  - { from: "Thu 05:55", until: "Thu 06:15", warned: [stays_on_daily], of: [host2] }
-  - { from: "Thu 06:20", until: "Sat 00:55", at_most: { notices: 0 }, not_over: [host2] }
+  - { from: "Mon 21:30", until: "Wed 00:55", at_most: { notices: 0 } }
+  - { from: "Wed 00:55", until: "Wed 01:15", warned: [stays_on_daily], of: [host2] }
+  - { from: "Wed 01:20", until: "Sat 00:55", at_most: { notices: 0 }, not_over: [host2] }
   - { from: "Sat 01:00", over: [host2] }

@@ -1,4 +1,4 @@
-# A guest seeds 200 kB/s, with one lull a day. After each lull its traffic counts as use again, and costs six hours.
+# A guest seeds 200 kB/s, with one lull a day. The lull lies in the window, so its host never sleeps. The owner is told.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -11,7 +11,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown }
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
@@ -25,6 +25,3 @@ events:
 ends: Fri 06:00
 expect:
   - { warned: [stays_on_daily], of: [host2] }
-  # From the third night on, the lasting warning replaces this one.
-  - { from: "Tue 04:00", until: "Wed 06:00", warned: [always_sends], of: [200] }
-  - { warned: [goes_off], of: [200] }

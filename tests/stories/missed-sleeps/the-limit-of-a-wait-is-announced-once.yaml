@@ -11,7 +11,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
   guests:
-    - { match: { any: true }, otherwise: shutdown, in_use: wait }
+    - { match: { any: true }, otherwise: shutdown, in_use: { at_most: 6h } }
   policies:
     - { name: hours, hosts: [host2], run: [{ from: "07:00", to: "23:30" }] }
 begins: Mon 06:00

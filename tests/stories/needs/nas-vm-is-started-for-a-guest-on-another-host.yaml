@@ -21,4 +21,3 @@ ends: Mon 16:00
 expect:
   - { at: "Mon 14:50", off: [host2] }
   - { from: "Mon 15:15", running: [140, 141] }
-  - { warned: [goes_off], of: [host2] }

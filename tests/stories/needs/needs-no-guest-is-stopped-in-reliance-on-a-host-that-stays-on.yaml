@@ -27,4 +27,3 @@ expect:
   - { until: "Mon 09:29", running: [140, 141, 151] }
   - { at: "Mon 09:10", told: [140] }
   - { at: "Mon 10:15", off: [host2, host3] }
-  - { from: "Mon 09:30", warned: [goes_off], of: [host3] }

@@ -17,4 +17,3 @@ ends: Mon 22:00
 expect:
   - { at: "Mon 21:14", off: [host1] }
   - { from: "Mon 15:00", until: "Mon 22:00", at_most: { notices: 0 } }
-  - { from: "Mon 13:00", until: "Mon 14:00", warned: [goes_off], of: [host1] }   # the lease of the first look

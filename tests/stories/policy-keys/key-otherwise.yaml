@@ -33,4 +33,3 @@ expect:
   - { at: "Mon 19:00", shown: [guest_stays], of: [host2] }
   - { from: "Mon 21:30", until: "Tue 07:40", off: [host2], running: { 201: host1 }, saved: [203], stopped: [202, 204] }
   - { at: "Tue 08:30", running: { 201: host2, 202: host2, 203: host2, 204: host2 }, stopped: [205] }
-  - { from: "Mon 20:00", warned: [goes_off], of: [host2] }

@@ -25,4 +25,3 @@ expect:
   - { from: "Mon 23:45", until: "Tue 07:45", off: [host2, host3], stopped: [405] }
   - { from: "Tue 08:15", running: { 405: host3 }, stopped: [421] }
   - { from: "Tue 09:00", off: [host2] }
-  - { from: "Mon 23:00", warned: [goes_off], of: [host2] }

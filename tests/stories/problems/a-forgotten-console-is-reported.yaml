@@ -16,5 +16,4 @@ events:
   - { at: "Mon 19:10", task: { host: host3, kind: vncshell, for: 30h } }
 ends: Tue 08:00
 expect:
-  - { warned: [goes_off], of: [host2] }
   - { from: "Tue 01:50", warned_of: [host3] }

@@ -19,4 +19,3 @@ expect:
   - { at: "Mon 21:20", running: [102] }
   - { at: "Mon 21:50", off: [host1] }
   - { warned: [guest_waits], of: [101] }
-  - { warned: [goes_off], of: [host1] }

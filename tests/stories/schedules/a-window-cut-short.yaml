@@ -33,4 +33,3 @@ expect:
   - { at: "Tue 18:05", shown: [notice], of: [host2] }
   - { from: "Tue 09:00", until: "Tue 18:25", running: { 130: host2 } }
   - { from: "Tue 18:50", off: [host2] }
-  - { warned: [goes_off], of: [host2] }

@@ -1,5 +1,4 @@
-# spot waits for a busy guest that anna started herself. So it does not warn that host3 goes off at 17:10 for
-# want of `in_use: wait`.
+# spot waits for a busy guest that anna started herself. So it does not warn that host3 goes off at 17:10.
 # This story needs the close pace.
 home: stock
 hosts:

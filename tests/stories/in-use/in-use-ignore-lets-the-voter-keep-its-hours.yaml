@@ -1,4 +1,4 @@
-# host3 has the vote for its window. Its end is scheduled, so it does not wait for a guest without `in_use`.
+# host3 has the vote for its window. It hands it over on time, because the rule of its busy guest has `in_use: ignore`.
 home: stock
 hosts: [{ name: host3, state: on }]
 guests:
@@ -11,7 +11,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true, watts: 35 }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, enforce: true, watts: 90 }
   guests:
-    - { match: { name: jellyfin }, prefer: [host3], otherwise: shutdown }
+    - { match: { name: jellyfin }, prefer: [host3], otherwise: shutdown, in_use: ignore }
   policies:
     - { name: evening, hosts: [host3], run: [{ from: "17:00", to: "23:00" }] }
 begins: Fri 20:00
