@@ -48,13 +48,11 @@ guests:
   - match: { tag: gpu }
     prefer: [host3]
     otherwise: shutdown             # spot starts it again when host3 is back
-    in_use: wait                    # if it is in use, the shutdown waits for up to six hours
 
   # Desktops run on the strongest host that is on, and are hibernated when none is.
   - match: { tag: desktop }
     prefer: [host3, host2]
     otherwise: { hibernate: { else: keep-awake } }
-    in_use: wait
 
   # Build containers may be restarted in order to migrate them.
   - match: { type: ct, tag: build }
@@ -76,6 +74,5 @@ policies:
     run: [{ from: "Mon-Fri 00:00", to: "Mon-Fri 08:30" }]
 
 quorum:
-  spare: 0            # votes to keep above the bare majority after every power-off
   evidence: runtime   # before every power-off, ask the hosts how many votes they count
   rescue: wake        # if votes are missing, wake hosts that can supply them

@@ -48,7 +48,6 @@ guests:
   # host once they are idle, and start again with it.
   - match: { tag: gpu }
     otherwise: shutdown
-    in_use: wait
 
 policies:
   - name: evenings

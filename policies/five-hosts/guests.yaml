@@ -12,7 +12,6 @@ guests:
     prefer: [work1, work2]
     restart: true
     otherwise: shutdown
-    in_use: wait
 
   # Models use forge's graphics cards, which are passed through.
   - match: { tag: gpu }
@@ -23,7 +22,6 @@ guests:
   - match: { tag: desktop }
     prefer: [work2, work1]
     otherwise: { hibernate: { else: migrate } }
-    in_use: wait
 
   - match: { any: true }
     prefer: [work1, core2, core1]

@@ -45,5 +45,4 @@ hosts:
     watts: { off: 4, idle: 90, busy: 420 }
 
 quorum:
-  spare: 0
   rescue: wake

@@ -49,7 +49,7 @@ hosts:
     watts: { off: 1, idle: 35, busy: 60 }
 
 guests:
-  - { match: { tag: office }, prefer: [office], otherwise: shutdown, in_use: wait }
+  - { match: { tag: office }, prefer: [office], otherwise: shutdown }
 
 policies:
   - name: office-hours

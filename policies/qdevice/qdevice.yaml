@@ -29,8 +29,6 @@ hosts:
     min_off: 30m                    # hard disks should not stop and start too often
     lease: 2h                       # the default for `spot up vault`, enough for a restore
     watts: { off: 2, idle: 38, busy: 70 }
-    # To keep vault on while any host backs up to it, add this line with the name of your storage:
-    # serves: [{ storage: pbs, busy_when: backups }]
 
 guests:
   # The backup server's own VM: its disks are on vault, so it stays there. It is shut down before
@@ -55,5 +53,4 @@ policies:
     run: [{ from: "Sun 06:00", to: "Sun 12:00" }]
 
 quorum:
-  spare: 0            # of three votes two are needed, and two remain while vault sleeps
   qnetd: outside      # on the Raspberry Pi; or the VMID of the guest that it runs in

@@ -34,7 +34,7 @@ hosts:
 
 guests:
   - { match: { tag: runner }, prefer: [builder], otherwise: shutdown }
-  - { match: { tag: archive }, prefer: [archive], otherwise: shutdown, in_use: wait }
+  - { match: { tag: archive }, prefer: [archive], otherwise: shutdown }
   - { match: { any: true }, pinned: true }
 
 policies:

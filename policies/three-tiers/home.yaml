@@ -6,7 +6,7 @@
 #   host2   medium power, on in the evenings: Jellyfin, Minecraft               1 vote
 #   host3   high power, on after `spot up host3`: a desktop with a GPU          1 vote
 #
-# host2 and host3 also wake for the nightly backup (see `backups` below).
+# host2 and host3 also wake for the nightly backup, if they have been on since the last one.
 #
 # With three votes, host1 has quorum alone, so host2 and host3 can be off together. With PVE's
 # default of one vote each, only one of them could be off at a time. Do not use uneven votes with
@@ -45,7 +45,6 @@ guests:
   # The others are shut down with their host once they are idle, and start again with it.
   - match: { any: true }
     otherwise: shutdown
-    in_use: wait
 
 policies:
   - name: evenings
@@ -53,8 +52,3 @@ policies:
     run:
       - { from: "Mon-Fri 17:00", for: 6h }
       - { from: "Sat,Sun 14:00", for: 9h }
-
-  # PVE skips the guests of a host that is off, so both hosts wake for the backup job.
-  - name: backups
-    hosts: [host2, host3]
-    for_backups: { storage: local, before: 5m }
