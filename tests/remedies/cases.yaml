@@ -337,6 +337,11 @@ cases:
     then: *off
     story:
       events: [{ at: Mon 07:58, task: { host: host2, kind: imgcopy, for: 1h } }]
+  blocked task_running/login:
+    at: Mon 08:05
+    then: *off
+    story:
+      events: [{ at: Mon 07:57, login: host2 }]
   blocked zfs_scan:
     at: Mon 08:05
     then: *off

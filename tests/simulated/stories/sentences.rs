@@ -20,6 +20,16 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "a-report-that-times-out-names-the-offline-storage",
+        says: &["while storage tank is offline"],
+        never_says: &[],
+    },
+    Case {
+        story: "a-stop-that-took-a-disk-away-is-undone-and-not-repeated",
+        says: &["spot undoes that sleep", "now counts as its server"],
+        never_says: &[],
+    },
+    Case {
         story: "an-unknown-server-is-a-machine",
         says: &["had stopped filer. That may be", "→ if filer serves it, "],
         never_says: &[],
@@ -144,8 +154,28 @@ const CASES: &[Case] = &[
     },
     Case {
         story: "the-notice-does-not-ask-for-in-use-where-spot-waits-anyway",
-        says: &["to keep it on longer, run spot up host3"],
-        never_says: &["`in_use: wait`"],
+        says: &["(remark) host3 will be powered off at", "to keep it on longer, run spot up host3"],
+        never_says: &["`in_use"],
+    },
+    Case {
+        story: "somebody-types-in-an-idle-desktop",
+        says: &["(remark) host3 will be powered off at"],
+        never_says: &[],
+    },
+    Case {
+        story: "started-for-the-evening-in-the-window",
+        says: &["(remark) host3 will be powered off at"],
+        never_says: &[],
+    },
+    Case {
+        story: "a-window-cut-short",
+        says: &["(remark) host2 is no longer needed and will be powered off at"],
+        never_says: &[],
+    },
+    Case {
+        story: "a-power-off-that-was-called-off-is-announced-anew",
+        says: &["(remark) host1 is no longer needed and will be powered off at"],
+        never_says: &[],
     },
     Case {
         story: "a-hibernation-onto-a-full-storage",
