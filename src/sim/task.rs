@@ -423,7 +423,8 @@ impl World {
             return self.queue_task_step(id, Duration::from_secs(2), Step::Done);
         }
 
-        let Some(vmid) = task.guest else { return };
+        // A console runs on the host whose web interface is open, wherever its guest is.
+        let Some(vmid) = task.guest.filter(|_| task.kind != "vncproxy") else { return };
         let Some(guest) = self.guests.get(&vmid).filter(|guest| guest.host == task.host) else {
             let directory = if task.kind.starts_with("vz") { "lxc" } else { "qemu-server" };
             let node = &self.hosts[&task.host].node;
