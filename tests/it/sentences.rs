@@ -248,15 +248,9 @@ fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
     for (story, why) in [
         ("nas-vm-keeps-its-host-on-for-a-running-guest", "is needed by guest 141"),
         ("needs-two-containers-that-move-by-a-restart-stay", "is needed by guest 141"),
-        (
-            "needs-an-nfs-storage-keeps-its-guest-running-while-another-host-has-it-mounted",
-            "mounted",
-        ),
+        ("a-mount-from-fstab-keeps-its-server-on", "has mounted"),
     ] {
-        let path = spot_testkit::files::path(story);
-        let text = std::fs::read_to_string(path).expect("the story exists");
-        // The host that is always on mounts the NFS storage too.
-        let said = Said::of(&text.replace("140, hosts: [host2, host3]", "140"));
+        let said = Said::of_story(story);
 
         let statuses = said.statuses.borrow();
         let is_open = |status: &&Status| status.hosts[1].reasons_end() > Some(status.at);
@@ -585,7 +579,8 @@ fn the_measures_of_a_use_are_named() {
     for (story, signs) in [
         (
             "in-use-a-film-has-just-begun-on-an-idle-host",
-            "at 10 % CPU usage or more and at 1 MB/s or more of network and disk traffic",
+            "at 10 % CPU usage or more, at 1 MB/s or more of network and disk traffic and while it \
+             sends 30 kB/s or more",
         ),
         ("in-use-by-a-signal", "while streams > 0 is true or its signal cannot be read"),
     ] {
@@ -613,30 +608,6 @@ fn the_history_names_no_end_for_a_machine_that_is_left_on() {
 
     assert_eq!(said.lines("was switched on manually; it stays on at least until").len(), 1);
     assert_eq!(said.lines("stays on until"), [""; 0]);
-}
-
-#[test]
-fn in_use_is_recommended_only_for_a_rule_without_it() {
-    // For the first 24 hours, spot waits for the guests that it found running in any case.
-    for (key, is_recommended) in
-        [("", true), (", in_use: wait", false), (", in_use: ignore", false)]
-    {
-        let text = format!(
-            "home: single\nexpect: []\nbegins: Mon 10:00\nends: Tue 11:00\npolicy:\n  \
-             hosts: {{ host1: {{ tier: medium, lease: 25h, mac: 'a8:a1:59:00:00:01', wake: {{ proven: true }} }} }}\n  \
-             guests: [{{ match: {{ any: true }}, otherwise: shutdown{key} }}]\n"
-        );
-        let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
-        let lines = block_on_local(spot_story::record(&reading.story.expect("valid"))).lines;
-
-        let notice = &lines
-            .iter()
-            .find(|line| line.what.contains("will be powered off"))
-            .expect("the power-off is announced")
-            .what;
-        assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");
-        assert_eq!(notice.contains("which is missing for guest "), is_recommended, "{notice}");
-    }
 }
 
 #[test]

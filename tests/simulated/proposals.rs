@@ -240,19 +240,14 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
     assert!(home.line(300).contains("it shuts down with host3"), "{}", home.line(300));
 
     let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
-    let mut surprises = home.surprises(start, BEGINS + 10 * 60);
-    // The end of a request is announced.
-    surprises.retain(|surprise| {
-        !surprise.contains("warned: [goes_off]") && !surprise.starts_with("with ")
-    });
-    assert_none(surprises);
+    assert_none(home.surprises(start, BEGINS + 10 * 60));
 }
 
 #[test]
 fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
     let lab = "  - { vmid: 300, kind: vm, name: lab, host: host3, state: stopped, disks: [{ storage: nas }] }";
     for (choice, line, rule) in [
-        (None, "it shuts down with", json!({ "otherwise": "shutdown", "in_use": "wait" })),
+        (None, "it shuts down with", json!({ "otherwise": "shutdown" })),
         (Some(ChoiceKind::Move), "it moves to another host", json!({ "prefer": ["host3"] })),
     ] {
         let home = AcceptedHome::of(&format!("{REFERENCE}{lab}"), |_, answers| {

@@ -34,7 +34,7 @@ pub fn overlap(one: &Period, other: &Period) -> bool {
     one.start < other.end && other.start < one.end
 }
 
-/// When the last film of an evening ends. That is always within the limit of `in_use`.
+/// When the last film of an evening ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum FilmEnd {
     InWindow,

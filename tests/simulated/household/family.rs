@@ -10,7 +10,7 @@ use crate::exceptions::{
     BELOW_THE_THRESHOLDS, COMMAND_COMES_FIRST, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER,
     STILL_RECONNECTING, STOPPED_BY_OWNER,
 };
-use crate::home::{Access, App, MONITOR, Measure, Pastime, Shape, chance, pick};
+use crate::home::{Access, App, MONITOR, Measure, PHOTOS, Pastime, Shape, chance, pick};
 use crate::house::House;
 use crate::owner::{self, HOLIDAY, OWNER};
 use crate::periods::{hours, instant, minutes, seconds};
@@ -225,6 +225,29 @@ pub async fn scan(house: &House, random: &mut Rng) -> Option<()> {
         }
         house.wait(minutes(random.u64(50..150))).await;
     }
+    Some(())
+}
+
+/// The photo library indexes an import all night, under a rule that says nothing about its use.
+pub async fn long_job(house: &House, random: &mut Rng) -> Option<()> {
+    let host = house.home.media_host();
+    let _library = house.take("library")?;
+    if !house.runs(PHOTOS) || !house.is_in_window(host, minutes(20)) || house.is_taken(HOLIDAY) {
+        return None;
+    }
+
+    let set_cpu = |cpu: &str| house.happen(json!({ "load": { "guest": PHOTOS, "cpu": cpu } }));
+    let began = house.now();
+    let length = minutes(random.u64(10 * 60..17 * 60));
+
+    house.want(host, length);
+    set_cpu("85%");
+    let is_cut_off = house.until(length, || !house.runs(PHOTOS)).await;
+    set_cpu("1%");
+
+    let subject = Subject::Guest(PHOTOS);
+    let cut_off = is_cut_off.then(|| house.now());
+    house.diary().uses.push(Use { subject, host, needs: None, waited: began..began, cut_off });
     Some(())
 }
 

@@ -214,7 +214,7 @@ impl Home {
         if home.has_rule_for_all {
             home.add(
                 "/policy/guests",
-                json!({ "match": { "any": true }, "otherwise": "shutdown", "in_use": "wait" }),
+                json!({ "match": { "any": true }, "otherwise": "shutdown" }),
             );
         } else if shape == Shape::Stock {
             home.add(
@@ -441,7 +441,7 @@ impl Home {
                 json!({ "in_use": { "when": "streams > 0" } })
             }
             Measure::LowTraffic => json!({ "in_use": { "traffic": "10 kB/s" } }),
-            Measure::Default if access == doorless || random.bool() => json!({ "in_use": "wait" }),
+            Measure::Default if access != doorless && random.bool() => json!({ "in_use": "wait" }),
             Measure::Default => json!({}),
         };
 

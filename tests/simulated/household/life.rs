@@ -24,7 +24,7 @@ pub struct Kind {
 impl Kind {
     /// Whether it comes to its end even if nobody does anything more, as a film does.
     pub fn runs_out(&self) -> bool {
-        self.name.starts_with("enjoy") || self.name == "build"
+        self.name.starts_with("enjoy") || ["build", "long_job"].contains(&self.name)
     }
 }
 
@@ -75,6 +75,7 @@ const KINDS: &[Kind] = kinds! {
     8, 9..21, hardware::long_repair;
     12, 0..24, hardware::lose_internet;
     150, 0..24, hibernation::restart_while_hibernated;
+    60, 17..20, family::long_job;
 };
 
 #[derive(Clone)]

@@ -1,4 +1,4 @@
-//! Homes whose guests are not perfectly idle. A host that misses three sleeps in a row must be
+//! Homes whose guests are not perfectly idle. A host that they keep on for a whole day must be
 //! reported, and no other. The warning must name its noisy guests, and blame no quiet guest or film.
 //!
 //! The homes are drawn like the others, but nobody follows a remedy, and nothing breaks. The judge
@@ -16,21 +16,23 @@ use spot_model::Vmid;
 use crate::diary::{Diary, Subject, Warning};
 use crate::home::{Home, Host, Shape, chance, guest, list, pick};
 use crate::house::story_with;
-use crate::periods::{Period, hours, minutes};
+use crate::owner::LEASE;
+use crate::periods::{hours, minutes};
 use crate::run::{Household, LeftAlone};
 use crate::{folder, seeds};
 
 const WARNING: &str = "stays_on_daily";
-const MISSED_IN_A_ROW: usize = 3;
-/// The manual's limit for the wait for a guest in use.
-const WAIT_LIMIT: Duration = hours(6);
+/// The manual says that the warning comes this long after the sleep was first due.
+const WHOLE_DAY: Duration = hours(24);
+/// If a guest is idle at times, the warning may come only with the third missed sleep.
+const THREE_SLEEPS: Duration = hours(3 * 24);
 /// A guest is stopped some minutes before its host goes off.
 const TOLERANCE: Duration = minutes(10);
 const WARNED_WITHIN: Duration = hours(1);
 /// The owner has tested the wakes by this time on Monday, and does nothing afterwards.
 const MOVED_IN: Duration = hours(12);
-/// The nights after these days are judged. The last one ends on Friday morning.
-const DAYS: Range<u32> = 1..4;
+/// The run ends on Friday morning.
+const DAYS: u32 = 4;
 const LASTS: Duration = hours(4 * 24 + 9);
 const FIRST_VMID: u32 = 300;
 
@@ -44,19 +46,18 @@ const NEVER_IDLE: &[Profile] = &[
     ("k3s", "habits: [{ from: '00:00', for: 24h, cpu: 15%, network: 120 kB/s }]"),
     ("frigate", "habits: [{ from: '00:00', for: 24h, cpu: 25%, network: 2 MB/s }]"),
     ("docker", "habits: [{ from: '00:00', for: 24h, cpu: 12% }]"),
+    ("prometheus", "habits: [{ from: '00:00', for: 24h, cpu: 8%, network: 40 kB/s }]"),
     ("qbittorrent", "habits: [{ from: '19:00', for: 23h30m, cpu: 3%, network: 200 kB/s }]"),
     ("nextcloud", "spikes: { every: 5m, for: 30s, cpu: 20% }"),
     ("radarr", "spikes: { every: 1m, for: 10s, cpu: 40% }"),
 ];
 
-/// A warning may name these, but need not. The first two count as use only by what they send, which
-/// is ignored once it has gone on for long. The spikes of the last are shorter than the time between
-/// two polls, so it can be measured as idle for hours.
-const NOT_ALWAYS_NOTICED: &[&str] = &["qbittorrent", "prometheus", "radarr"];
+/// A warning may name these, but need not. The first has a lull every day. The spikes of the second
+/// are shorter than the time between two polls, so it can be measured as idle for hours.
+const NOT_ALWAYS_NOTICED: &[&str] = &["qbittorrent", "radarr"];
 
-/// These exceed one for a part of the night, or only by what they send.
+/// These exceed one for a part of the night.
 const BUSY_AT_TIMES: &[Profile] = &[
-    ("prometheus", "habits: [{ from: '00:00', for: 24h, cpu: 8%, network: 40 kB/s }]"),
     ("plex", "habits: [{ from: '02:00', for: 2h, cpu: 45% }]"),
     ("immich", "habits: [{ from: '00:00', for: 20m, cpu: 50% }]"),
 ];
@@ -81,7 +82,7 @@ struct NoisyHome {
 
 #[derive(Default)]
 struct Verdict {
-    missed_three_sleeps: bool,
+    was_kept_on: bool,
     failures: Vec<String>,
 }
 
@@ -89,29 +90,28 @@ pub fn only_missed_sleeps_are_reported(seeds: Range<u64>, threads: usize) -> Res
     let panicked = || Verdict { failures: vec!["a panic".into()], ..Verdict::default() };
     let verdicts = seeds::play_each(seeds.clone(), threads, play, panicked);
 
-    let missed = verdicts.iter().filter(|verdict| verdict.missed_three_sleeps).count();
+    let kept_on = verdicts.iter().filter(|verdict| verdict.was_kept_on).count();
     let right = verdicts.iter().filter(|verdict| verdict.failures.is_empty()).count();
-    println!("\n{right} of {} homes are right; {missed} missed three sleeps", verdicts.len());
+    println!("\n{right} of {} homes are right; {kept_on} had a host kept on", verdicts.len());
 
     let mut failures: Vec<_> = verdicts.into_iter().flat_map(|verdict| verdict.failures).collect();
-    if seeds.contains(&1) && missed == 0 {
-        failures.push("no host missed three sleeps, so the warning was not tested".into());
+    if seeds.contains(&1) && kept_on == 0 {
+        failures.push("no host was kept on, so the warning was not tested".into());
     }
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n").into()) }
 }
 
 fn play(seed: u64) -> Verdict {
     let drawn = NoisyHome::draw(seed);
-    let household = Household { home: drawn.home.clone(), episodes: Vec::new(), days: DAYS.end };
+    let household = Household { home: drawn.home.clone(), episodes: Vec::new(), days: DAYS };
     let LeftAlone { diary, mut log, .. } =
         household.play_and_leave_alone(MOVED_IN, LASTS - MOVED_IN);
 
-    let windows = diary.open_windows(drawn.host, DAYS.start..DAYS.end + 1);
-    let third_miss = third_missed_sleep(&diary, drawn.host, &windows);
+    let deadline = drawn.deadline(&diary);
     let failures: Vec<_> = drawn
         .false_warnings(&diary)
         .into_iter()
-        .chain(third_miss.and_then(|at| drawn.missing_warning(&diary, at)))
+        .chain(deadline.and_then(|at| drawn.missing_warning(&diary, at)))
         .chain(diary.promises_broken.iter().map(|(_, what)| what.clone()))
         .map(|what| format!("seed {seed} ({:?}, {:?}): {what}", drawn.home.shape, drawn.noisy))
         .collect();
@@ -120,7 +120,7 @@ fn play(seed: u64) -> Verdict {
         log.sort_by_key(|(at, _)| *at);
         write_log(&format!("noisy-{seed}"), &drawn.home, &log);
     }
-    Verdict { missed_three_sleeps: third_miss.is_some(), failures }
+    Verdict { was_kept_on: deadline.is_some(), failures }
 }
 
 impl NoisyHome {
@@ -155,6 +155,20 @@ impl NoisyHome {
         NoisyHome { home: Rc::new(home), host, noisy: added, harmless }
     }
 
+    /// The noisy guests that `spot` cannot overlook.
+    fn noticed(&self) -> impl Iterator<Item = &(&'static str, Vmid)> {
+        self.noisy.iter().filter(|(name, _)| !NOT_ALWAYS_NOTICED.contains(name))
+    }
+
+    /// When the host has been kept on for so long that the warning is due, if it has.
+    fn deadline(&self, diary: &Diary) -> Option<Duration> {
+        let has_no_pause = self.noticed().any(|(name, _)| is_never_idle(name));
+        let length = if has_no_pause { WHOLE_DAY } else { THREE_SLEEPS };
+
+        let due = window_ends(diary, self.host).filter(|end| *end > MOVED_IN);
+        kept_on_for(length, diary, self.host, due).filter(|at| *at + WARNED_WITHIN < LASTS)
+    }
+
     fn false_warnings(&self, diary: &Diary) -> Vec<String> {
         let falsehood = |sent: &Warning| {
             let what = self.what_is_false(diary, sent)?;
@@ -168,14 +182,11 @@ impl NoisyHome {
             return Some("is about a host without a noisy guest".to_owned());
         }
 
-        // The nights before and after the owner has moved in need not count, but they may. The first
-        // begins with the story, when every host is on.
-        let windows: Vec<Period> = std::iter::once(Duration::ZERO..Duration::ZERO)
-            .chain(diary.open_windows(self.host, 0..DAYS.end + 1))
-            .collect();
-        let third_miss = third_missed_sleep(diary, self.host, &windows);
-        if third_miss.is_none_or(|at| sent.at + TOLERANCE < at) {
-            return Some("came before three sleeps were missed".to_owned());
+        // Every host is on when the story begins, so a sleep is also due after its first lease.
+        let due = std::iter::once(LEASE).chain(window_ends(diary, self.host));
+        let overdue = kept_on_for(WHOLE_DAY, diary, self.host, due);
+        if overdue.is_none_or(|at| sent.at + TOLERANCE < at) {
+            return Some("came before a sleep had waited for a day".to_owned());
         }
 
         let is_named = |vmid: &Vmid| diary.is_about(sent, Subject::Guest(*vmid));
@@ -183,11 +194,9 @@ impl NoisyHome {
             return Some(format!("blames {name}"));
         }
 
-        let mut noticed = self.noisy.iter().filter(|(name, _)| !NOT_ALWAYS_NOTICED.contains(name));
-        noticed.find_map(|(name, vmid)| {
-            let is_never_idle = NEVER_IDLE.iter().any(|(known, _)| known == name);
+        self.noticed().find_map(|(name, vmid)| {
             let is_called_so = is_named(vmid) && sent.sentence.contains("never idle");
-            match (is_never_idle, is_called_so) {
+            match (is_never_idle(name), is_called_so) {
                 (true, false) => Some(format!("does not say that {name} is never idle")),
                 (false, true) => Some(format!("says that {name} is never idle")),
                 (true, true) | (false, false) => None,
@@ -195,15 +204,15 @@ impl NoisyHome {
         })
     }
 
-    /// What is wrong with how the owner has learnt of the sleep that was missed at `third_miss`.
-    fn missing_warning(&self, diary: &Diary, third_miss: Duration) -> Option<String> {
+    /// What is wrong with how the owner was warned, which was due at the `deadline`.
+    fn missing_warning(&self, diary: &Diary, deadline: Duration) -> Option<String> {
         let host = self.host;
         let is_about_host = |sent: &&Warning| sent.code == WARNING && sent.host == Some(host);
         let warnings: Vec<_> = diary.warnings.iter().filter(is_about_host).collect();
 
         let fault = match warnings[..] {
             [] => "was not reported".to_owned(),
-            [only] if only.at > third_miss + WARNED_WITHIN => "was reported late".to_owned(),
+            [only] if only.at > deadline + WARNED_WITHIN => "was reported late".to_owned(),
             [only] if only.over.is_some() => "its warning was called over".to_owned(),
             [only]
                 if !self
@@ -216,8 +225,12 @@ impl NoisyHome {
             [_] => return None,
             _ => "was reported more than once".to_owned(),
         };
-        Some(format!("{host} missed three sleeps, and {fault}"))
+        Some(format!("{host} was kept on, and {fault}"))
     }
+}
+
+fn is_never_idle(name: &str) -> bool {
+    NEVER_IDLE.iter().any(|(known, _)| *known == name)
 }
 
 /// A host with a window that neither the quorum nor another host keeps on.
@@ -241,27 +254,27 @@ fn add_guest(home: &mut Home, mut guest: Value, keys: &Value) {
     crate::remedies::merge(&mut guest, keys);
     guest["onboot"] = json!(true);
 
-    let rule =
-        json!({ "match": { "vmid": [guest["vmid"]] }, "otherwise": "shutdown", "in_use": "wait" });
+    let rule = json!({ "match": { "vmid": [guest["vmid"]] }, "otherwise": "shutdown" });
     list(&mut home.story["policy"]["guests"]).insert(0, rule);
     list(&mut home.story["guests"]).push(guest);
 }
 
-/// When `host` had missed its third sleep in a row. It misses one by staying up after one of these
-/// `windows` until the limit of a wait, or until the next.
-fn third_missed_sleep(diary: &Diary, host: Host, windows: &[Period]) -> Option<Duration> {
-    let waits: Vec<Period> = windows
-        .windows(2)
-        .map(|pair| pair[0].end..pair[1].start.min(pair[0].end + WAIT_LIMIT))
-        .collect();
+fn window_ends(diary: &Diary, host: Host) -> impl Iterator<Item = Duration> {
+    diary.open_windows(host, 0..DAYS).into_iter().map(|open| open.end)
+}
 
-    let is_missed = |wait: &Period| {
-        diary
-            .times_up(Subject::Host(host))
-            .any(|up| up.start <= wait.start && wait.end - TOLERANCE <= up.end)
+/// When `host` had first stayed up for this `length` after one of the times at which its sleep was
+/// `due`.
+fn kept_on_for(
+    length: Duration,
+    diary: &Diary,
+    host: Host,
+    due: impl Iterator<Item = Duration>,
+) -> Option<Duration> {
+    let has_stayed_up = |due: &Duration| {
+        diary.times_up(Subject::Host(host)).any(|up| up.start <= *due && *due + length <= up.end)
     };
-    let in_a_row = waits.windows(MISSED_IN_A_ROW).find(|waits| waits.iter().all(is_missed))?;
-    in_a_row.last().map(|wait| wait.end)
+    due.filter(has_stayed_up).min().map(|due| due + length)
 }
 
 pub fn write_log(name: &str, home: &Home, log: &[(Duration, String)]) {
