@@ -91,8 +91,9 @@ fn a_push_to_a_repository_on_the_host_takes_effect() {
     shell(&home, "cd ~/spot-policies; git commit -am Holidays; git push origin HEAD:main");
     // The second reload finds no new commit.
     for _ in 0..2 {
-        let said = shell(&home, "spot reload");
+        let said = shell(&home, "spot reload || echo exit code $?");
         assert!(said.contains("was refused") && said.contains("\"Holidays\" by"), "{said}");
+        assert!(said.contains("exit code 1"), "{said}");
     }
 
     shell(&home, "cd ~/spot-policies; git revert --no-edit HEAD; git push origin HEAD:main");
