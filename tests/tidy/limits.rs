@@ -80,7 +80,7 @@ fn the_page_of_limits_has_the_values_of_the_constants() {
 
 #[test]
 fn the_page_of_problems_has_the_values_of_the_constants() {
-    assert_has_values("docs/reference/problems.md", 3, DELAYS);
+    assert_has_values("docs/reference/problem-codes.md", 3, DELAYS);
 }
 
 /// The columns of the table are counted from 1.

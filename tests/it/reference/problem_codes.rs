@@ -7,8 +7,8 @@ const INTRODUCTION: &str = "# Problem codes
 
 This page is generated from the program. The codes appear in `spot status --json` and in the metrics, and
 [`accept`](policy.md#accepted-problems) silences one. Each is shown with its main message, whose capitals stand for names and causes.
-A problem is reported once it has lasted for its delay. [Problems](problems.md) has the delays of those with conditions of
-their own. For a host that is on and should be off, a longer delay is cut to 6 hours, except that of `unwatched`.
+A problem is reported once it has lasted for its delay. [Problems](problems.md) says when one counts.
+For a host that is on and should be off, a longer delay is cut to 6 hours, except that of `unwatched`.
 `spot status` and the notification show the remedy for your case.
 ";
 
@@ -54,6 +54,53 @@ const DESCRIBED: [(BlockCode, &str); 22] = [
     (BlockCode::StillNeeded, "a guest is not shut down yet, because something else needs it"),
     (BlockCode::Trouble, "spot switches nothing, for example because it cannot write its journal"),
     (BlockCode::Unseen, "spot cannot read part of the cluster, so nothing is moved or powered off"),
+];
+
+/// The delays that the service decides by conditions of its own, and not by the definition.
+const OWN_DELAYS: [(BlockCode, &str); 26] = [
+    (BlockCode::BackupFailed, "the end of the job"),
+    (BlockCode::BackupHibernated, "10 minutes, from a day before the job"),
+    (BlockCode::BackupLost, "the end of the job"),
+    (BlockCode::BackupMissed, "an hour"),
+    (BlockCode::BackupStopsGuest, "10 minutes, from a day before the job"),
+    (BlockCode::BackupStuck, "24 hours"),
+    (BlockCode::BackupWake, "the time allowed for a reboot, from 12 hours before the wake"),
+    (BlockCode::ChannelFailing, "a refusal, or three minutes of retries"),
+    (BlockCode::DeadManFailing, "10 minutes"),
+    (BlockCode::DoorUnused, "six such wakes in a day"),
+    (BlockCode::DoorWithoutTarget, "10 minutes"),
+    (BlockCode::GuestLeftPaused, "none; 2 minutes after a resume"),
+    (BlockCode::GuestWaits, "30 minutes; 24 hours if its move waits for a backup"),
+    (
+        BlockCode::HostLost,
+        "a minute; five minutes for a standalone host, which may be rebooting; [`boot_within` \
+         after a power cut](../outage.md#what-you-are-told)",
+    ),
+    (
+        BlockCode::HostNotReady,
+        "`boot_within` plus two minutes, or plus up to an hour while a wake goes on",
+    ),
+    (BlockCode::MqttLoginRefused, "none"),
+    (BlockCode::NotListening, "10 minutes"),
+    (BlockCode::NotReady, "`boot_within` plus 10 minutes; 10 minutes if its API stops responding"),
+    (BlockCode::RebootLoop, "five reboots in an hour, unless the host is drained or frozen"),
+    (BlockCode::RebootStuck, "`boot_within`"),
+    (
+        BlockCode::ServiceCrashing,
+        "three times, each within an hour of the last; a power cut or reboot does not count",
+    ),
+    (BlockCode::SleepUndone, "three times"),
+    (BlockCode::StartedInDrain, "the first such stop of each drain"),
+    (
+        BlockCode::StaysOn,
+        "6 needless hours since it was last off; 24 hours if it [may be in \
+         use](problems.md#when-you-are-warned)",
+    ),
+    (
+        BlockCode::StaysOnDaily,
+        "[a day of waiting for a guest, or several missed sleeps](problems.md#missed-sleeps)",
+    ),
+    (BlockCode::WakeFailing, "`boot_within`"),
 ];
 
 /// What to do about each urgent problem. The program's own remedy names the host and the cause.
@@ -135,8 +182,8 @@ pub fn page() -> String {
 
 fn row(code: &BlockCode, severity: Severity) -> Option<String> {
     let alert = code.definition().alert.filter(|alert| alert.severity == severity)?;
-    let delay = if has_own_conditions(code) {
-        "[see Problems](problems.md)".to_owned()
+    let delay = if let Some((_, delay)) = OWN_DELAYS.iter().find(|(own, _)| own == code) {
+        (*delay).to_owned()
     } else if alert.after.is_zero() {
         "none".to_owned()
     } else {
@@ -147,14 +194,6 @@ fn row(code: &BlockCode, severity: Severity) -> Option<String> {
         if severity == Severity::Urgent { format!(" {} |", remedy(code)) } else { String::new() };
 
     Some(format!("| `{}` | {} | {delay} |{remedy}\n", code.as_str(), message(code)))
-}
-
-/// Whether the table of `problems.md` has this code, and with it its delay.
-fn has_own_conditions(code: &BlockCode) -> bool {
-    include_str!("../../../docs/reference/problems.md")
-        .lines()
-        .filter_map(|line| line.strip_prefix("| ")?.split(" | ").next())
-        .any(|codes| codes.contains(&format!("`{code}`")))
 }
 
 fn remedy(code: &BlockCode) -> &'static str {
