@@ -12,6 +12,7 @@ policy:
     host2: { tier: low }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   policies: [{ name: render, hosts: [host3], run: [{ from: "10:00", for: 2h }] }]
+  quorum: { spare: 0 }
 begins: Mon 09:55
 events: [{ at: "Mon 11:58", bulk_shutdown: { host: host2 } }]
 ends: Mon 12:08

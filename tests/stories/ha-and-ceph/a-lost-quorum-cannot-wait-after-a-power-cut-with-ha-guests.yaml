@@ -8,6 +8,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  quorum: { spare: 0 }
 begins: Tue 02:30
 events:
   - { at: "Tue 03:00", cut: host1 }

@@ -8,7 +8,7 @@ policy:
   hosts:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
-  quorum: { qnetd: outside }
+  quorum: { spare: 0, qnetd: outside }
 begins: Mon 08:00
 events:
   - { at: "Mon 08:30:00", qdevice: dead }

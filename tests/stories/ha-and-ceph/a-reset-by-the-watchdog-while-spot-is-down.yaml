@@ -12,6 +12,7 @@ policy:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, lease: 10m }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, lease: 10m }
+  quorum: { spare: 0 }
 begins: Mon 08:00
 events:
   - { at: "Mon 08:30:00", reboot: host1 }

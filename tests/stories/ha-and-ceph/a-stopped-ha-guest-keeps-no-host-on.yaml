@@ -18,6 +18,7 @@ policy:
     - { match: { vmid: [100] }, pinned: true }
   policies:
     - { name: evening, hosts: [host3], run: [{ from: "0 19 * * *", for: 4h }] }
+  quorum: { spare: 0 }
 begins: Mon 07:00
 events:
   - { at: "Mon 20:00", stop_guest: 140 }

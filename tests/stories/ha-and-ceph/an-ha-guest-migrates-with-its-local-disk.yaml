@@ -9,6 +9,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [101] }, prefer: [host2, host1], local_disks: move }]
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }]
+  quorum: { spare: 0 }
 begins: Mon 08:00
 ends: Mon 09:00
 expect:

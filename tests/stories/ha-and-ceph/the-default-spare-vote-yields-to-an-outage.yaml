@@ -7,7 +7,7 @@ policy:
   hosts:
     host1: { tier: low }
     host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
-    host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", lease: 10m }
   policies:
     - { name: outage, hosts: [host3], rest_when: "mains = battery" }
 begins: Mon 08:00

@@ -19,6 +19,6 @@ expect:
   - { on: [host1, host2] }
   - { from: "Mon 09:10", until: "Mon 10:55", off: [host3] }
   - { from: "Mon 11:10", until: "Mon 12:00", on: [host3] }
-  - { from: "Mon 12:00", until: "Mon 13:00", on_for: { host3: { at_most: 59m } } }
+  - { at: "Mon 12:01", off: [host3] }
   - { from: "Mon 12:30", until: "Mon 14:30", on: [host3] }
   - { from: "Mon 14:45", off: [host3] }

@@ -10,6 +10,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   policies: [{ name: day, hosts: [host3], run: [{ from: "08:00", to: "18:00" }] }]
+  quorum: { spare: 0 }
 begins: Mon 13:30
 events:
   - { at: "Mon 18:04", relocate: { guest: 130, to: host3 } }

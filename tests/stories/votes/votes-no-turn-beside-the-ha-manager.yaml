@@ -11,6 +11,7 @@ policy:
     - { match: { tag: build }, prefer: [host2], otherwise: shutdown }
   policies:
     - { name: render, hosts: [host3], run: [{ from: "0 9 * * *", for: 4h }] }
+  quorum: { spare: 0 }
 begins: Mon 08:30
 ends: Mon 11:00
 expect:
