@@ -5,9 +5,10 @@
 #   mini     low power, always on: router, spot itself
 #   office   on in the office hours; the disks of its VM are on the NAS
 #   backup   a Proxmox Backup Server: on for the nightly job and its own work
-#   filer    the NAS: on while office is
+#   filer    the NAS: on while that VM runs
 #
-# A QDevice casts the third vote, so office may sleep.
+# Neither machine needs a schedule: spot finds their storages in PVE, and wakes them for the guests
+# and backups that use those. A QDevice casts the third vote, so office may sleep.
 #
 # spot.yaml says how they are reached (docs/machines.md):
 #
@@ -44,8 +45,6 @@ hosts:
     tier: medium
     mac: "a8:a1:59:00:04:08"
     wake: { proven: true }
-    # It needs no window. In PVE: `pvesm set tank --nodes office`
-    serves: [{ storage: tank, busy_when: guests }]
     watts: { off: 1, idle: 35, busy: 60 }
 
 guests:
@@ -55,10 +54,5 @@ policies:
   - name: office-hours
     hosts: [office]
     run: [{ from: "Mon-Fri 08:00", for: 10h }]
-
-  # For the backup job, spot wakes the backup server and office, and the NAS because office needs it.
-  - name: nightly-backup
-    hosts: [backup, office]
-    for_backups: { storage: pbs, before: 10m }
 
 quorum: { qnetd: outside }          # the QDevice runs on a Raspberry Pi

@@ -6,4 +6,5 @@ hosts:
 guests:
   - { match: { name: minecraft }, prefer: [host2, host1], otherwise: shutdown }   # migrates if it has a replica
   - { match: { any: true }, otherwise: shutdown }                                 # stops and starts with its host
-policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
+policies:
+  - { name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }
