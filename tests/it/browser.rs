@@ -1194,6 +1194,11 @@ fn the_past_week_of_the_three_tiers_is_drawn() {
         assert_eq!(browser.script(rows).await, json!([true, false]));
         let legends = "return document.querySelectorAll('.legend').length";
         assert_eq!(browser.script(legends).await, json!(2), "one for each chart");
+
+        browser.emulate(320, "light").await;
+        let cut_off = "const table = document.querySelector('#energy .scroll');
+            return table.scrollWidth - table.clientWidth";
+        assert_eq!(browser.script(cut_off).await, 0, "the energy table fits the narrowest phone");
     });
 }
 

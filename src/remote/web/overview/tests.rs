@@ -226,7 +226,8 @@ fn the_time_off_is_split_at_local_midnight_and_energy_needs_watts() {
         &overview(None),
         &[
             "16 h Total time off since 19 Nov",
-            "Hours off (host2 and host3 combined) Tue – Wed – Thu 0 h Fri 0 h Sat 2 h Sun 8 h Today 6 h",
+            "Last 7 days: 16 h off (host2 and host3 combined)",
+            "Tue – Wed – Thu 0 h Fri 0 h Sat 2 h Sun 8 h Today 6 h",
         ],
     );
     let with_watts = overview(Some(Watts { off: 2.0, idle: 102.0, busy: 150.0 }));
