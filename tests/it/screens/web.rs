@@ -207,8 +207,9 @@ fn a_holiday_is_one_row_and_a_host_can_be_taken_out_of_it() {
 
 #[test]
 fn a_holiday_is_one_row_although_a_window_crosses_its_last_midnight() {
-    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00");
-    scene.at("Mon 19:00", "anna books a holiday");
+    let home = STOCK.replace("from: 'Mon-Fri 08:00', to: '18:00'", "from: '17:00', to: '01:00'");
+    let mut scene = Scene::start(&format!("{home}\nbegins: Mon 16:30\nends: Mon 22:00"));
+    scene.at("Mon 19:00", "anna books a holiday, and the windows of host2 end at 01:00");
     scene.spot("down --all --from Fri --for 14d");
     section(&mut scene, "/week", "bookings");
     cancel_last_booking(&mut scene, "/week");
@@ -251,11 +252,26 @@ events: [{{ at: Sat 10:20, test-wake: host3 }}]"
 
 #[test]
 fn a_card_names_the_real_cause_of_a_week_without_sleep() {
-    let later = "    - { name: evenings, hosts: [host2], run: [{ from: '17:00', to: '22:00' }] }";
-    let mut scene = Scene::start(&format!("{STOCK}\n{later}\nbegins: Mon 08:00\nends: Mon 12:00"));
-    scene.at("Mon 09:00", "two windows of host2 overlap, and then the cluster needs its vote");
-    card(&mut scene, "host2");
-    scene.matches("web-all-week");
+    for (votes, proven, cause) in [(1, true, " for the quorum."), (3, false, ", because ")] {
+        let mut scene = Scene::start(&format!(
+            "home: stock\nbegins: Mon 08:00\nends: Mon 12:00
+hosts: [{{ name: host1, votes: {votes} }}, {{ name: host2, state: on }}, {{ name: host3, state: off }}]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: {{ tier: low }}
+    host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02', wake: {{ proven: {proven} }}, upkeep: false }}
+    host3: {{ tier: high, mac: 'a8:a1:59:00:00:03', wake: {{ proven: true }}, upkeep: false }}
+  guests: [{{ match: {{ name: build }}, otherwise: shutdown }}]
+  policies:
+    - {{ name: mornings, hosts: [host2], run: [{{ from: '08:00', to: '13:00' }}] }}
+    - {{ name: afternoons, hosts: [host2], run: [{{ from: '12:30', to: '18:00' }}] }}"
+        ));
+        scene.at("Mon 09:00", "another window follows the present one");
+
+        let page = text_of(&load(&mut scene, "/"));
+        assert!(page.contains(&format!("Stays on all week{cause}")), "{page}");
+    }
 }
 
 #[test]
