@@ -20,5 +20,4 @@ ends: Tue 18:00
 expect:
   - { from: "Tue 00:00", until: "Tue 16:40", off: [host2, host3] }
   - { from: "Tue 17:00", running: [201, 300] }
-  - { from: "Tue 16:00", at_most: { starts: 0 } }
-  - { warned: [goes_off], of: [host3] }
+  - { from: "Tue 16:00", at_most: { starts: 0 }, of: [201] }

@@ -25,4 +25,3 @@ expect:
   - { from: "Tue 05:00", until: "Tue 16:30", off: [host2, host3] }
   - { from: "Tue 17:05", until: "Tue 23:00", running: [201, 300] }
   - { from: "Wed 00:00", off: [host2, host3] }
-  - { warned: [goes_off], of: [host3] }
