@@ -22,6 +22,8 @@ pub struct DeclaredNeeds {
     /// The new values of `serves` and `needs`, for the guests whose rules say something else.
     pub(super) changed_serves: BTreeMap<Vmid, Vec<String>>,
     pub(super) changed_needs: BTreeMap<Vmid, BTreeSet<Vmid>>,
+    /// The guests that the service would take for a server, although the owner says otherwise.
+    pub(super) wrongly_found: BTreeSet<Vmid>,
 }
 
 /// The remote storages that a guest may serve, because no host of the policy serves them.
@@ -51,7 +53,7 @@ pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     (!source.is_clue()).then_some(vmid)
 }
 
-/// The [`found_server`], or else the only guest that looks like a server of this kind of storage.
+/// The only guest that looks like a server of this kind of storage.
 fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let role = if storage.kind == "pbs" { EssentialRole::BackupServer } else { EssentialRole::Nas };
     let seen = &home.findings.seen;
@@ -68,8 +70,7 @@ fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
         })
         .collect();
 
-    let only_candidate = if candidates.len() == 1 { Some(candidates[0]) } else { None };
-    found_server(home, storage).map(|(vmid, _)| vmid).or(only_candidate)
+    if candidates.len() == 1 { Some(candidates[0]) } else { None }
 }
 
 impl DeclaredNeeds {
@@ -91,15 +92,25 @@ impl DeclaredNeeds {
         // declined.
         let may_guess = answers.takes_proposal && !home.was_advised;
         for storage in storages(home) {
-            let server = match (answers.servers.get(&storage.name), found.server_of(&storage.name))
-            {
+            let name = &storage.name;
+            let by_search = found_server(home, storage).map(|(vmid, _)| vmid);
+            let server = match (answers.servers.get(name), found.server_of(name)) {
                 (Some(answer), _) => *answer,
                 (None, Some(present)) => Some(present),
-                (None, None) if may_guess => likely_server(home, storage),
-                (None, None) if answers.takes_proposal => certain_server(home, storage),
-                (None, None) => None,
+                (None, None) if may_guess => by_search.or_else(|| likely_server(home, storage)),
+                (None, None) => by_search,
             };
-            found.set_server(&storage.name, server);
+
+            // `serves` is only for what the service does not find itself.
+            if let Some(vmid) = by_search {
+                found.servers.entry(name.clone()).or_insert(vmid);
+            }
+            found.set_server(name, server);
+            let is_declared =
+                |vmid: &Vmid| home.rule(*vmid).is_some_and(|rule| rule.serves.contains(name));
+            found
+                .wrongly_found
+                .extend(by_search.filter(|vmid| server.is_none() && !is_declared(vmid)));
         }
 
         for (server, users) in &answers.users {

@@ -22,7 +22,7 @@ use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestRule, GuestTraits, Policy, STOP_TAG};
 
 use super::draft::{Draft, DraftEntry, single};
-use super::hosts::{ServedStorage, proposed_tier};
+use super::hosts::proposed_tier;
 use super::jobs;
 use super::reading::Findings;
 use super::usage::{GuestUse, PresentState, RunPattern};
@@ -504,25 +504,15 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
 
         let (tier, _) = proposed_tier(&findings.cluster, node, spot_host, is_standalone);
         let mut entry = DraftEntry::new(String::new(), [("tier", tier.to_string().into())]);
-        if tier != Tier::Low {
-            if let Some(macs) = macs_of(findings, host) {
-                entry.keys.insert("mac".into(), macs);
-            }
-            if let Some(served) = findings.served.get(&node.node) {
-                entry.keys.insert("serves".into(), served.iter().map(serves_entry).collect());
-            }
+        if tier != Tier::Low
+            && let Some(macs) = macs_of(findings, host)
+        {
+            entry.keys.insert("mac".into(), macs);
         }
         hosts.push((host.to_string(), entry));
     }
 
     hosts
-}
-
-/// One entry of a host's `serves`.
-fn serves_entry(served: &ServedStorage) -> Value {
-    let keys =
-        [("storage", served.storage.as_str().into()), ("busy_when", served.busy_when.into())];
-    Value::from(DraftEntry::new(String::new(), keys).keys)
 }
 
 /// The value of a host's `mac`, if its addresses could be read.

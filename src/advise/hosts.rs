@@ -1,11 +1,8 @@
-//! What a first policy says of a host, as far as the cluster shows it: its tier, its MAC address,
-//! and the storages that it serves.
-
-use std::collections::BTreeMap;
+//! What a first policy says of a host, as far as the cluster shows it: its tier and its MAC
+//! address.
 
 use spot_messages::list;
 use spot_model::{HostName, Mac, Tier};
-use spot_planner::facts::input::storage_servers::is_same_address;
 use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
 
 /// The tier for a host, and the reason for it. Always on are a host whose votes alone are a
@@ -125,39 +122,6 @@ fn addresses_in_report(report: &ReportFacts, address: &str) -> Option<(Vec<Mac>,
         many => format!("of its cards {}, which carry {address} together", many.join(", ")),
     };
     Some((macs, how))
-}
-
-/// One entry of a host's `serves`.
-#[derive(Clone, Debug)]
-pub struct ServedStorage {
-    pub storage: String,
-    pub busy_when: &'static str,
-}
-
-impl ServedStorage {
-    pub fn new(storage: String, kind: &str) -> ServedStorage {
-        ServedStorage { storage, busy_when: if kind == "pbs" { "backups" } else { "guests" } }
-    }
-}
-
-/// The storages that have the name or cluster address of a node as their server, for `spot init`,
-/// which reads no guests. If PVE does not report them there are none here; `doctor`
-/// checks again.
-pub async fn served(
-    survey: &Survey,
-    to: &HostName,
-    cluster: &SurveyedCluster,
-) -> BTreeMap<String, Vec<ServedStorage>> {
-    let mut served: BTreeMap<String, Vec<ServedStorage>> = BTreeMap::new();
-    for (storage, kind, server) in survey.served_storages(to).await.unwrap_or_default() {
-        let is_server = |node: &&SurveyedNode| {
-            node.address.iter().chain([&node.node]).any(|own| is_same_address(own, &server))
-        };
-        if let Some(node) = cluster.nodes.iter().find(is_server) {
-            served.entry(node.node.clone()).or_default().push(ServedStorage::new(storage, &kind));
-        }
-    }
-    served
 }
 
 /// The addresses that wake these cards. A card of a bond has the bond's address while its host is

@@ -16,7 +16,7 @@ use spot_sim::World;
 use spot_story::copy;
 use spot_story::play::Simulation;
 
-use super::hosts::{ServedStorage, wake_addresses_with_report};
+use super::hosts::wake_addresses_with_report;
 use super::time_zone;
 
 /// The time to find a host that answers. Hosts that are off may be tried first, and each takes
@@ -39,8 +39,7 @@ pub struct Findings {
     pub(super) versions: BTreeMap<HostName, String>,
     /// Read only for hosts that the policy cannot wake yet.
     pub(super) macs: BTreeMap<HostName, Vec<Mac>>,
-    /// By PVE's name of their host. [`Findings::find_servers`] fills in this and the next field.
-    pub(super) served: BTreeMap<String, Vec<ServedStorage>>,
+    /// [`Findings::find_servers`] fills this in.
     pub(super) remote_storages: Vec<RemoteStorage>,
     /// What could not be read, one sentence each.
     pub gaps: Vec<String>,
@@ -65,7 +64,6 @@ impl Findings {
     /// Works out who serves the storages. Only the `ledger` knows that for a host that is off.
     pub(super) fn find_servers(&mut self, policy: Option<&Policy>, ledger: &Ledger) {
         let servers = StorageServers::find(policy, &self.seen, ledger);
-        self.served = served_by_hosts(&self.seen, &servers);
         self.remote_storages = remote_storages(&self.seen, &servers);
     }
 
@@ -140,7 +138,6 @@ pub async fn read(
         replications,
         versions,
         macs,
-        served: BTreeMap::new(),
         remote_storages: Vec::new(),
         gaps,
     })
@@ -258,22 +255,6 @@ async fn read_histories(
 
     tokio::join!(reader(), reader());
     found.into_inner()
-}
-
-/// The storages that hosts serve, by PVE's name of their host.
-fn served_by_hosts(
-    seen: &Observation,
-    servers: &StorageServers,
-) -> BTreeMap<String, Vec<ServedStorage>> {
-    let mut served: BTreeMap<String, Vec<ServedStorage>> = BTreeMap::new();
-    for (storage, config) in seen.storage_configs().into_iter().flatten() {
-        for found in servers.of(storage) {
-            let Server::Host(host) = &found.server else { continue };
-            let entry = ServedStorage::new(storage.clone(), &config.kind);
-            served.entry(seen.node(host).to_owned()).or_default().push(entry);
-        }
-    }
-    served
 }
 
 /// If PVE does not report its storages, there are none here.

@@ -296,8 +296,9 @@ fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds
     let needs = dependencies.changed_needs.get(&vmid).map(numbers);
 
     for (key, value) in [("serves", serves), ("needs", needs)] {
+        let says_nothing = key == "serves" && dependencies.wrongly_found.contains(&vmid);
         match value {
-            Some(Value::Sequence(items)) if items.is_empty() => {
+            Some(Value::Sequence(items)) if items.is_empty() && !says_nothing => {
                 keys.shift_remove(key);
             }
             Some(value) => {

@@ -481,9 +481,31 @@ impl Summariser<'_> {
         const MILDEST_FIRST: [ChoiceKind; 4] =
             [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
 
+        let seen = &self.home.findings.seen;
+        let always_runs = |user: &Vmid| {
+            seen.guests.get(user).is_some_and(|guest| {
+                guest.status.may_run() && !self.advice.votes.may_sleep.contains(&guest.host)
+            })
+        };
+
         let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
         for guest in holders {
-            match MILDEST_FIRST.into_iter().find(|kind| guest.frees_host_by(*kind)) {
+            // A guest is not stopped under one that needs it, whatever its rule says.
+            let user = self.needs.users_of(guest.vmid).find(always_runs);
+            let helps = |kind: &ChoiceKind| {
+                let interrupts = matches!(kind, ChoiceKind::Stop | ChoiceKind::Restart);
+                guest.frees_host_by(*kind) && !(interrupts && user.is_some())
+            };
+            let mildest = MILDEST_FIRST.into_iter().find(helps);
+            if let (None, Some(user)) = (mildest, user) {
+                return Err(format!(
+                    "{host} stays on for {}, because {} needs it all the time.",
+                    self.home.label(guest.vmid),
+                    self.home.label(user)
+                ));
+            }
+
+            match mildest {
                 Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
                 None => {
                     return Err(format!(

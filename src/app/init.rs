@@ -212,7 +212,6 @@ async fn access_answers(
     here: SpotLocation,
     wake_only: Option<SocketAddr>,
 ) -> anyhow::Result<InitAnswers> {
-    let served = found.served().await;
     let (authority, signed_by_ca) = found.authority().await.unzip();
     let signed_by_ca = signed_by_ca.unwrap_or_default();
     let public_names = found.public_names().await;
@@ -233,7 +232,6 @@ async fn access_answers(
             enforce: false,
             online: node.online,
             votes: node.votes,
-            serves: served.get(&node.node).cloned().unwrap_or_default(),
         }
     };
 

@@ -60,6 +60,7 @@ pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 use crate::facts::backups::backup_resume;
 use crate::facts::doors::door_address::DoorAddressView;
 use crate::facts::doors::knock::{KnockTarget, watched_macs};
+use crate::facts::input::storage_servers::StorageServers;
 use crate::facts::{Blocked, Blocker, Facts, PlanResult, blocked};
 use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::{AnnouncedEnd, DesiredState, schedule, signal};
@@ -134,6 +135,8 @@ pub struct Reports {
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// The guests that are in use, and how long `spot` waits for each.
     pub in_use: BTreeMap<Vmid, GuestUse>,
+    /// Who serves the storages.
+    pub storage_servers: StorageServers,
 
     /// The planned wakes ahead of the next windows.
     pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
@@ -334,6 +337,7 @@ fn report_in_every_turn(
 
     plan.carried_over.coming_sleeps =
         hosts::coming_sleeps::report(ctx, vote_outlook, &before.coming_sleeps);
+    plan.reports.storage_servers = ctx.storage_servers.clone();
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
 

@@ -217,19 +217,6 @@ impl Survey {
         Ok(Permissions { token: user.to_owned(), by_path, expires: None })
     }
 
-    /// Storages, each with its type and the server it names.
-    pub async fn served_storages(
-        &self,
-        to: &HostName,
-    ) -> SurveyResult<Vec<(String, String, String)>> {
-        let entries = self.list(to, "/storage").await?;
-        let parse = |entry: &Value| {
-            let kind = text(entry, "type").unwrap_or_default();
-            Some((text(entry, "storage")?, kind, storage_server(entry)?))
-        };
-        Ok(entries.iter().filter_map(parse).collect())
-    }
-
     /// Whether a QDevice's daemon runs on the host.
     pub async fn has_qdevice(&self, to: &HostName) -> bool {
         self.client.device_link(to).await.is_ok_and(|link| link != DeviceLink::NoDaemon)
@@ -373,10 +360,6 @@ fn scalar(entry: &Value, key: &str) -> Option<Scalar> {
 
 fn text(entry: &Value, key: &str) -> Option<String> {
     scalar(entry, key)?.text()
-}
-
-fn storage_server(entry: &Value) -> Option<String> {
-    wire::storage_server(text(entry, "server"), text(entry, "portal"))
 }
 
 /// One part of an option. Older versions return the option as its unparsed line.

@@ -30,7 +30,7 @@ pub use cluster::{
     BackupEntry, ClusterStatus, HaAffinity, HaResource, HighAvailability, NodeMember, StorageEntry,
     backup_jobs, cluster_status, config_version, configured_votes, device_link, ha_groups,
     ha_resources, ha_rules, joined_nodes, live_quorum, manager_status, permissions,
-    shutdown_policy, standalone_status, storage_server, storages,
+    shutdown_policy, standalone_status, storages,
 };
 pub use guest::{
     GuestEntry, LocalDevice, LocalDisk, Precondition, Replication, guest_config, guests,

@@ -21,8 +21,9 @@ use spot_model::{
     Question, Tier, USUAL_ARCHITECTURE, Vmid,
 };
 use spot_planner::facts::guests::pci_mappings::device_count;
+use spot_planner::facts::input::storage_servers::{Server, Source, StorageServers};
 use spot_planner::ledger::Ledger;
-use spot_policy::{Policy, Serves};
+use spot_policy::Policy;
 use spot_sim::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS};
 
 /// The number of guests whose configuration is read, with up to three requests each.
@@ -179,7 +180,8 @@ fn host(
 
 /// PVE lists a storage once for each host; the copy has it once, with a list of those hosts.
 fn storages(original: &Original<'_>, names: &mut Names<'_>) -> Vec<Value> {
-    let Original { seen, policy, .. } = *original;
+    let Original { seen, ledger, policy, .. } = *original;
+    let servers = StorageServers::find(policy, seen, ledger);
     let mut storages: BTreeMap<&str, Value> = BTreeMap::new();
     for storage in seen.storages.iter().filter(|storage| is_listed(seen, &storage.host)) {
         let host = names(NameKind::Host, storage.host.as_str());
@@ -187,7 +189,7 @@ fn storages(original: &Original<'_>, names: &mut Names<'_>) -> Vec<Value> {
         let kind = storage.kind.clone().filter(|kind| is_word(kind));
         let entry = storages.entry(&storage.name).or_insert_with(|| {
             let mut entry = json!({ "name": name, "shared": storage.shared, "hosts": [] });
-            if let Some(server) = policy.and_then(|policy| server_of(policy, seen, &storage.name)) {
+            if let Some(server) = server_of(&servers, seen, &storage.name) {
                 entry["served_by"] = names(NameKind::Host, server.as_str()).into();
             }
             if let Some(kind) = kind {
@@ -348,15 +350,19 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
     entry
 }
 
-/// The host or machine that serves a storage, by the policy.
-fn server_of<'a>(policy: &'a Policy, seen: &Observation, storage: &str) -> Option<&'a HostName> {
-    let is_this_storage =
-        |served: &Serves| matches!(served, Serves::Storage { name, .. } if name == storage);
-    policy
-        .hosts()
-        .iter()
-        .find(|(host, settings)| settings.serves.iter().any(is_this_storage) && seen.knows(host))
-        .map(|(host, _)| host)
+/// The host or machine that serves a storage. The copy finds the servers of a DRBD storage by its
+/// type.
+fn server_of<'a>(
+    servers: &'a StorageServers,
+    seen: &Observation,
+    storage: &str,
+) -> Option<&'a HostName> {
+    servers.of(storage).filter(|found| found.source != Source::Drbd).find_map(|found| match &found
+        .server
+    {
+        Server::Host(host) => seen.knows(host).then_some(host),
+        Server::Guest(_) => None,
+    })
 }
 
 fn processor(model: &CpuModel, names: &mut Names<'_>) -> Value {

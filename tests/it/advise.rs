@@ -520,9 +520,10 @@ tokens:";
         SPEED,
     );
 
-    let advice = advise(&home, &["--yes", "--choose", "truenas=shutdown"]).to_string();
+    let advice = advise(&home, &["--yes", "--choose", "truenas=keep"]).to_string();
 
-    assert!(advice.contains("on which guest 111 has a disk"), "{advice}");
+    assert!(advice.contains("needs it all the time"), "{advice}");
+    assert!(!advice.contains("It could sleep with"), "{advice}");
 }
 
 #[test]

@@ -347,7 +347,7 @@ fn missing_settings_are_found_on_the_cluster() {
 
     let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("mac: \"a8:a1:59:00:00:02\""), "of the report: {policy}");
-    assert!(policy.contains("serves: [{ storage: shared, busy_when: guests }]"), "{policy}");
+    assert!(!policy.contains("serves"), "the service finds that itself: {policy}");
 
     if own.is_some() {
         let config = home.read("here/spot.yaml");

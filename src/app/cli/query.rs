@@ -313,6 +313,7 @@ impl OfflineState {
             reasons: Vec::new(),
             holds: self.blocks(Some(name)),
             main_hold: None,
+            serves: Vec::new(),
             leases,
             ended: record.ended.clone(),
             guests: Vec::new(),

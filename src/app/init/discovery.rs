@@ -11,7 +11,7 @@ use std::path::Path;
 
 use anyhow::Context;
 use jiff::tz::TimeZone;
-use spot_advise::hosts::{self, ServedStorage};
+use spot_advise::hosts;
 use spot_advise::time_zone;
 use spot_io::address::Address;
 use spot_messages::list;
@@ -297,10 +297,6 @@ impl DiscoveredCluster {
         let host = HostName::from(node.node.as_str());
         let to = if self.access.addresses.contains_key(&host) { &host } else { &self.first };
         hosts::wake_addresses(&self.survey, to, node, &output::remark).await
-    }
-
-    pub(super) async fn served(&self) -> BTreeMap<String, Vec<ServedStorage>> {
-        hosts::served(&self.survey, &self.first, &self.cluster).await
     }
 
     /// Where this program runs: on a host that has an address of this machine, in a guest that has

@@ -6,7 +6,6 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use nix::unistd::{AccessFlags, access};
-use spot_advise::hosts::ServedStorage;
 use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
@@ -75,7 +74,6 @@ pub(super) struct HostAnswers {
     pub enforce: bool,
     pub online: bool,
     pub votes: Option<u64>,
-    pub serves: Vec<ServedStorage>,
 }
 
 /// Whether a first policy is written beside `spot.yaml`.
@@ -342,17 +340,6 @@ fn host_section(host: &HostAnswers) -> String {
     if host.tier != Tier::Low {
         out += "    lease: 4h               # what `spot up` means without --for\n";
     }
-    if host.tier != Tier::Low && !host.serves.is_empty() {
-        let entry = |ServedStorage { storage, busy_when }: &ServedStorage| {
-            format!("{{ storage: {storage}, busy_when: {busy_when} }}")
-        };
-        let all: Vec<String> = host.serves.iter().map(entry).collect();
-        let _ = writeln!(
-            out,
-            "    # it stays on while others use these\n    serves: [{}]",
-            all.join(", ")
-        );
-    }
     if host.enforce && host.tier != Tier::Low {
         out += "    enforce: true           # powers off even if you switched it on yourself\n";
     }
@@ -387,7 +374,6 @@ mod tests {
             enforce: false,
             online: true,
             votes: Some(1),
-            serves: Vec::new(),
         };
         let answers = InitAnswers {
             cluster: "homelab".into(),

@@ -15,7 +15,7 @@ use crate::detect::really_runs;
 use crate::facts::GuestPhase;
 use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
 use crate::facts::input::dependencies::Dependencies;
-use crate::facts::input::storage_servers::{StorageServers, is_pbs};
+use crate::facts::input::storage_servers::StorageServers;
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{GuestUse, ImmobileGuest, Plan};
 
@@ -333,15 +333,10 @@ fn with_needs(
     ledger: &Ledger,
 ) -> Vec<GuestView> {
     let Some(policy) = policy else { return guests };
-    let dependencies = Dependencies::of(policy, seen, ledger);
+    let servers = StorageServers::find(Some(policy), seen, ledger);
+    let dependencies = Dependencies::with(policy, seen, ledger, &servers);
 
-    for (storage, server) in dependencies.servers() {
-        if let Some(guest) = guests.iter_mut().find(|guest| guest.vmid == server) {
-            guest.is_backup_server |= is_pbs(seen, storage);
-        }
-    }
-
-    let backup_guests = StorageServers::find(Some(policy), seen, ledger).backup_guests(seen);
+    let backup_guests = servers.backup_guests(seen);
     for guest in &mut guests {
         guest.is_backup_server |= backup_guests.contains(&guest.vmid);
         guest.needs = dependencies.needs_of(guest.vmid).collect();

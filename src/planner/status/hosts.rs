@@ -50,6 +50,9 @@ pub struct HostView {
     /// The position in `holds` of the block that is its main reason; absent if none is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub main_hold: Option<usize>,
+    /// The storages that it and its guests serve, and how spot knows; one sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub serves: Vec<String>,
     /// The leases, the last to end first, followed by the pauses of its schedule as `wants: rest`.
     pub leases: Vec<LeaseView>,
     /// The last leases that other people ended.
@@ -484,6 +487,13 @@ impl StatusInputs<'_> {
                 .collect(),
             holds: blocks.map(BlockView::from).collect(),
             main_hold,
+            serves: self
+                .plan
+                .reports
+                .storage_servers
+                .at(self.seen, name)
+                .map(ToString::to_string)
+                .collect(),
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,

@@ -548,7 +548,7 @@ pub struct StorageEntry {
 
 /// The address of the server of a storage. An iSCSI storage has a `portal` instead of a `server`,
 /// which may end with a port.
-pub fn storage_server(server: Option<String>, portal: Option<String>) -> Option<String> {
+fn storage_server(server: Option<String>, portal: Option<String>) -> Option<String> {
     server.or_else(|| {
         let portal = portal?;
         let address = match portal.strip_prefix('[') {

@@ -65,6 +65,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::EnergyCounted { .. }
         | Entry::GuestCards { .. }
         | Entry::GuestKnown { .. }
+        | Entry::GuestNeeds { .. }
         | Entry::GuestStateStorage { .. }
         | Entry::HealthSeen { .. }
         | Entry::HostEquipped { .. }

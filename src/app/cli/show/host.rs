@@ -162,6 +162,7 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         let guests: Vec<_> = host.guests.iter().map(|guest| console.guest(*guest)).collect();
         lines.push(format!("Guests: {}", guests.join(", ")));
     }
+    lines.extend(host.serves.iter().map(|sentence| console.localised(&escaped(sentence))));
 
     if let Some(wake) = host.wake.as_ref().filter(|wake| wake.wake_rounds > 0) {
         let failed = match wake.failed_rounds {

@@ -438,16 +438,11 @@ impl<'p> Outlook<'p> {
 
                 let claim = |times, wakes| OnClaim::new(times, OnKind::Guests, &sentence, wakes);
                 claims.push(claim(from..until, Wakes::Never));
-                if need == Need::Wakes {
-                    // Quiet hours delay the wake of a host for a storage, but not that of a machine.
-                    let wakes = if assumption.is_hindered {
-                        Wakes::OutsideQuietHours
-                    } else {
-                        Wakes::Always
-                    };
-                    let parts = without(from..until, &pauses);
-                    claims.extend(parts.into_iter().map(|part| claim(part, wakes)));
-                }
+                // Quiet hours delay the wake of a host for a storage, but not that of a machine.
+                let wakes =
+                    if assumption.is_hindered { Wakes::OutsideQuietHours } else { Wakes::Always };
+                let parts = without(from..until, &pauses);
+                claims.extend(parts.into_iter().map(|part| claim(part, wakes)));
             }
         }
         claims
