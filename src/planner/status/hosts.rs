@@ -153,9 +153,9 @@ impl HostView {
         self.state == StateCode::On && self.desired == Some(Wants::Off)
     }
 
-    /// Whether it is off or lost although it should be on.
+    /// Whether it is off or lost although it should be on, and is not being woken.
     pub fn should_be_on(&self) -> bool {
-        self.state.is_down() && self.desired == Some(Wants::On)
+        self.state.is_down() && !self.is_in_transition() && self.desired == Some(Wants::On)
     }
 
     /// The one reason to show for its state.
@@ -181,12 +181,12 @@ impl HostView {
         }
     }
 
-    /// Whether it is starting or shutting down because of this operation.
+    /// Whether this operation is its present wake or power-off.
     pub fn is_switched_by(&self, operation: &OperationView) -> bool {
         operation.host == self.name
             && matches!(
                 (&self.state, operation.purpose.code()),
-                (StateCode::Starting, PurposeCode::Wake)
+                (StateCode::Starting | StateCode::Lost, PurposeCode::Wake)
                     | (StateCode::ShuttingDown, PurposeCode::Rest)
             )
     }
