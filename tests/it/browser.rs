@@ -1013,6 +1013,14 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
     play(async |home, browser| {
         browser.log_in(home).await;
 
+        // Two wide buttons leave the name of their host on one line, also on the narrowest phone.
+        assert_eq!(home.spot(&["down", "host3", "--for", "1h", "--no-wait"]).0, 0);
+        browser.emulate(320, "light").await;
+        browser.until("document.querySelector(\"a.keep[href='/ask/release/host3']\")").await;
+        let lines =
+            "return document.querySelector('[data-host=host3] h3 a').getClientRects().length";
+        assert_eq!(browser.script(lines).await, 1);
+
         // The most important parts are on a phone's first screen, and large enough for a thumb.
         browser.emulate(PHONE, "light").await;
         browser.goto(&home.url("/")).await;
