@@ -222,7 +222,8 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
                 @match cause.kind {
                     OnKind::Vote => " for the quorum",
                     OnKind::Guests => { " for " (carried_guests(ctx, host)) }
-                    _ => { ", because " (ctx.words(&cause.sentence)) }
+                    _ if !host.proven => ", because waking it has not been tested yet",
+                    _ => { ": " (ctx.words(&cause.sentence)) }
                 }
             }
             "."

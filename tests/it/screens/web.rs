@@ -252,7 +252,9 @@ events: [{{ at: Sat 10:20, test-wake: host3 }}]"
 
 #[test]
 fn a_card_names_the_real_cause_of_a_week_without_sleep() {
-    for (votes, proven, cause) in [(1, true, " for the quorum."), (3, false, ", because ")] {
+    for (votes, proven, cause) in
+        [(1, true, " for the quorum."), (3, false, ", because waking it has not been tested yet.")]
+    {
         let mut scene = Scene::start(&format!(
             "home: stock\nbegins: Mon 08:00\nends: Mon 12:00
 hosts: [{{ name: host1, votes: {votes} }}, {{ name: host2, state: on }}, {{ name: host3, state: off }}]
