@@ -249,6 +249,12 @@ impl Console {
 }
 
 fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    if words.is_empty() {
+        // textwrap would drop `first`, which may be the other cells of a row.
+        return first.trim_end().to_owned();
+    }
+
     // A command or a path must stay whole, so that it can be pasted.
     let options = textwrap::Options::new(width)
         .initial_indent(first)
@@ -256,8 +262,7 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
         .break_words(false)
         .word_splitter(WordSplitter::NoHyphenation)
         .word_separator(WordSeparator::Custom(unbreakable_parts));
-    let words: Vec<&str> = text.split_whitespace().collect();
-    textwrap::fill(&words.join(" "), options).trim_end().to_owned()
+    textwrap::fill(&words.join(" "), options)
 }
 
 /// The words of `text`. A quoted item of a YAML list stays whole, so that it can be pasted.
@@ -343,6 +348,11 @@ mod tests {
             "\x1b[32mhost1\x1b[0m  awake    a long story told\n\
              h2     resting  in more than thirty\n                places\n"
         );
+    }
+
+    #[test]
+    fn a_row_whose_last_cell_is_empty_is_kept() {
+        assert_eq!(table(&console(), &[vec!["host1".into(), String::new()]]), "host1\n");
     }
 
     #[test]
