@@ -35,7 +35,9 @@ guests:
 fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     let home = Home::of(WORLD, POLICY);
     let page = free_address();
-    home.configure(|config| format!("{config}page: {{ listen: '{page}', private: false }}\n"));
+    home.configure(|config| {
+        format!("{config}page: {{ listen: '{page}', private: false, names: spot.example.org }}\n")
+    });
     let mut service = home.service();
     service.says("guest 201 is in use");
 
