@@ -1,4 +1,4 @@
-# PVE backs up all guests at 02:00, but only those whose hosts are on. VM 301 is on host3, which is off.
+# PVE backs up all guests at 02:00, but only those whose hosts are on. VM 301 is on host3, which has no upkeep and is off.
 # PVE skips it without a warning, so spot notifies the owner.
 # On Tuesday a policy wakes host3 for the backups, and the backup is complete.
 home: reference
@@ -14,7 +14,7 @@ policy:
   hosts:
     host1: { tier: low }
     host2: { tier: low }
-    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+    host3: { tier: high, upkeep: false, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
     - { match: { any: true }, pinned: true }
   policies:

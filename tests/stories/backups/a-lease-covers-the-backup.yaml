@@ -1,4 +1,4 @@
-# No policy has host2 on for the nightly job, but a lease does. The warning comes only for the first run after the lease.
+# Neither upkeep nor a policy has host2 on for the nightly job, but a lease does. The warning comes only for the first run after the lease.
 # A second lease does not fix the policy, so it neither ends nor repeats that warning.
 home: reference
 guests: [{ vmid: 201, kind: vm, name: files, host: host2 }]
@@ -7,7 +7,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [201] }, otherwise: shutdown }]
 begins: Mon 18:00

@@ -6,7 +6,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [103] }, otherwise: shutdown }]
 begins: Mon 05:00

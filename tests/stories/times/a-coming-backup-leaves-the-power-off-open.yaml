@@ -20,4 +20,3 @@ ends: Mon 13:15
 expect:
   - { from: "Mon 11:50", until: "Mon 12:25", on: [host2] }
   - { at: "Mon 13:10", off: [host2] }
-  - { warned: [backup_missed], of: [host2] }
