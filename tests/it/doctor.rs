@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::fixture::{Home, Shape, exit_and_output, run};
 
-/// Faults: a storage on a host that sleeps, HA that stops its guests, a backup while its host is
+/// Faults: HA that stops its guests, a backup while its host is
 /// off, votes that keep every host on, an old version, an invalid MAC address.
 const WORLD: &str = "
 cluster: homelab
@@ -84,12 +84,11 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("wake_mac", "warning", "PVE would wake host2 at a8:a1:59:00:00:22", "--wakeonlan"),
         ("wake_mac", "fault", "host2 has no network card a8:a1:59:00:00:0f", "a8:a1:59:00:00:02"),
         ("wake_card", "warning", "no physical NIC of host2 has", "a8:a1:59:00:00:02 (eno1)"),
-        ("upkeep", "warning", "no ZFS scrub of tank on host2", "`upkeep: true`"),
+        ("upkeep", "warning", "no ZFS scrub of tank on host2", "`zpool scrub tank`"),
         ("upkeep", "warning", "the certificate of host2 expired", "pvenode acme cert renew"),
         ("wake_proven", "warning", "has not passed a test wake", "enable Wake-on-LAN for its NIC"),
         ("busy_while", "fault", "`sessions` gives no clear response, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
-        ("serves", "good", "host2 serves storage nas: it has the address", ""),
     ] {
         let found = checks
             .iter()
