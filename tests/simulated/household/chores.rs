@@ -331,17 +331,5 @@ pub async fn move_in(house: &House) -> Option<()> {
     for host in home::HOSTS {
         owner::button_lease(house, host, Duration::ZERO);
     }
-
-    house.home.backup.as_ref().filter(|backup| !backup.has_policy)?;
-    let _forgotten =
-        house.trouble(Cause::NoPolicyForBackups, Subject::Host(house.home.media_host()));
-    let is_written = || {
-        let policy = house.policy();
-        policy["policies"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .any(|entry| !entry["for_backups"].is_null())
-    };
-    house.until(NEVER, is_written).await.then_some(())
+    Some(())
 }

@@ -47,7 +47,6 @@ pub enum Cause {
     ShownWakeFault,
     /// A host must stay on, for safety or because a guest cannot leave it.
     CannotSleep,
-    NoPolicyForBackups,
     /// The owner may be told of it, but it keeps nothing from working.
     Harmless,
 }

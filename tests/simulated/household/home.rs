@@ -95,8 +95,6 @@ pub struct Backup {
     pub time: Duration,
     /// The hosts and machines that it needs.
     pub hosts: Vec<Host>,
-    /// Whether the owner thought of `for_backups`.
-    pub has_policy: bool,
 }
 
 pub struct Home {
@@ -137,6 +135,10 @@ pub fn list(value: &mut Value) -> &mut Vec<Value> {
     value.as_array_mut().expect("it is a list")
 }
 
+fn is_for_backups(rule: &Value) -> bool {
+    !rule["for_backups"].is_null()
+}
+
 /// A running guest with a local disk.
 pub fn guest(vmid: Vmid, kind: &str, name: &str, host: Host) -> Value {
     json!({
@@ -174,7 +176,15 @@ impl Home {
             home.add_ups();
         }
         hibernation::add_desktop(&mut home, &mut random.fork());
+        if chance(random, 60) {
+            list(&mut home.story["policy"]["policies"]).retain(|rule| !is_for_backups(rule));
+        }
         home
+    }
+
+    /// Whether the policy asks for every run of the backup, even if nothing has changed.
+    pub fn wakes_for_every_backup(&self) -> bool {
+        self.story["policy"]["policies"].as_array().into_iter().flatten().any(is_for_backups)
     }
 
     fn add_ups(&mut self) {
@@ -286,11 +296,10 @@ impl Home {
         self.movers.push(vmid);
     }
 
-    /// The hosts that sleep have a ZFS pool and an ACME certificate, and are woken for both.
+    /// The hosts that sleep have a ZFS pool and an ACME certificate, and are woken for both by default.
     fn add_upkeep(&mut self, random: &mut Rng) {
         self.has_pools = true;
         for name in self.sleepers.clone() {
-            self.story["policy"]["hosts"][name]["upkeep"] = json!(true);
             for host in
                 list(&mut self.story["hosts"]).iter_mut().filter(|host| host["name"] == name)
             {
@@ -514,9 +523,8 @@ impl Home {
         let mut storage =
             json!({ "name": "pbs", "kind": "pbs", "content": "backup", "shared": true });
         let mut hosts = vec![self.media_host()];
-        let mut has_policy = true;
         match random.u8(..3) {
-            0 => has_policy = chance(random, 70),
+            0 => {}
             1 => {
                 let mac = "a8:a1:59:00:00:07";
                 self.add("/machines", json!({ "name": "vault", "kind": "pbs", "mac": mac }));
@@ -541,15 +549,13 @@ impl Home {
         self.add("/storages", storage);
         self.add("/backups", job);
 
-        if has_policy {
-            let mut jobs = json!({ "storage": "pbs" });
-            if self.shape == Shape::Single || random.bool() {
-                jobs["before"] = json!("5m");
-            }
-            let policy = json!({ "name": "backups", "hosts": hosts, "for_backups": jobs });
-            self.add("/policy/policies", policy);
+        let mut jobs = json!({ "storage": "pbs" });
+        if self.shape == Shape::Single || random.bool() {
+            jobs["before"] = json!("5m");
         }
+        let policy = json!({ "name": "backups", "hosts": hosts, "for_backups": jobs });
+        self.add("/policy/policies", policy);
 
-        self.backup = Some(Backup { time: hours(hour) + minutes(30), hosts, has_policy });
+        self.backup = Some(Backup { time: hours(hour) + minutes(30), hosts });
     }
 }

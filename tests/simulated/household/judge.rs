@@ -9,10 +9,12 @@ use std::time::Duration;
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
-use crate::exceptions::Count;
+use crate::exceptions::{Count, Exception, SHUT_DOWN_BY_OWNER};
 use crate::hibernation::DESKTOP;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
-use crate::periods::{Period, hours, instant, length, local, minutes, widened, without};
+use crate::periods::{
+    NEVER, Period, hours, instant, length, local, minutes, overlap, widened, without,
+};
 
 const ON_FOR_NOTHING: Duration = hours(6);
 /// Shorter times in which a host is on for nothing are added up over this time.
@@ -63,11 +65,17 @@ struct Judge<'j> {
     diary: &'j Diary,
     days: u32,
     whole: Period,
+    /// The runs of the backup for which hosts may be on.
+    allowed_backups: Vec<Period>,
 }
 
 /// What went wrong in these days, in order of time.
 pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
-    let judge = Judge { home, diary, days, whole: Duration::ZERO..local(days, Duration::ZERO) };
+    let whole = Duration::ZERO..local(days, Duration::ZERO);
+    let mut judge = Judge { home, diary, days, whole, allowed_backups: Vec::new() };
+    let allowed = judge.backup_runs().filter(|run| judge.is_backup_allowed(run)).collect();
+    judge.allowed_backups = allowed;
+
     let mut harms = judge.failed_uses();
     harms.extend(judge.missed_hours());
     harms.extend(judge.lost_backups());
@@ -187,32 +195,68 @@ impl Judge<'_> {
             .map(|at| at..at + BACKUP_WITHIN)
     }
 
+    /// Whether this run must take place. Without `for_backups`, that is so if the host has never
+    /// been up for a run, or if people have had it on since the last one.
+    fn is_backup_owed(&self, run: &Period) -> bool {
+        if self.home.wakes_for_every_backup() {
+            return true;
+        }
+
+        let host = self.home.media_host();
+        let up = || self.diary.times_up(Subject::Host(host));
+        let earlier = self.backup_runs().filter(|earlier| earlier.start < run.start);
+        let Some(last) = earlier.filter(|run| up().any(|up| up.contains(&run.start))).last() else {
+            return true;
+        };
+
+        let since = last.end..run.start;
+        self.asked_for(host)
+            .iter()
+            .map(|asked| overlap(asked, &since))
+            .any(|asked| !asked.is_empty() && up().any(|up| !overlap(&up, &asked).is_empty()))
+    }
+
+    /// Whether hosts may be on for this run. Without `for_backups`, the host must have been on for
+    /// something else since its last backup.
+    fn is_backup_allowed(&self, run: &Period) -> bool {
+        let Some(last) = self.diary.backups.range(..run.start).next_back() else { return true };
+
+        let up = self.diary.times_up(Subject::Host(self.home.media_host()));
+        let up_since = up.map(|up| overlap(&up, &(*last..run.start)));
+        let for_backups = self.backup_runs().map(|run| widened(&run, AHEAD, Duration::ZERO));
+        let is_asked_for = |at: Duration| {
+            self.asked_for(self.home.media_host()).iter().any(|asked| asked.contains(&at))
+        };
+
+        self.is_backup_owed(run)
+            || is_asked_for(run.start)
+            || !without(up_since, for_backups).is_empty()
+    }
+
     fn backup_hosts(&self) -> &[Host] {
         self.home.backup.as_ref().map_or(&[], |backup| &backup.hosts)
     }
 
     fn lost_backups(&self) -> impl Iterator<Item = Harm> {
-        self.backup_runs().filter(|run| self.diary.backups.range(run.clone()).count() == 0).map(
-            |run| {
-                let hosts = self
-                    .backup_hosts()
-                    .iter()
-                    .copied()
-                    .chain(self.storage_host())
-                    .map(Subject::Host);
-                Harm {
-                    depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
-                    // An excuse for any part of the run covers all of it.
-                    tolerance: BACKUP_WITHIN - Duration::from_secs(1),
-                    ..Harm::new(
-                        Count::BackupsLost,
-                        Subject::Guest(PHOTOS),
-                        run,
-                        "was not backed up",
-                    )
-                }
-            },
-        )
+        let owed = self.backup_runs().filter(|run| self.is_backup_owed(run));
+        owed.filter(|run| self.diary.backups.range(run.clone()).count() == 0).map(|run| {
+            let hosts =
+                self.backup_hosts().iter().copied().chain(self.storage_host()).map(Subject::Host);
+            Harm {
+                depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
+                // An excuse for any part of the run covers all of it.
+                tolerance: BACKUP_WITHIN - Duration::from_secs(1),
+                ..Harm::new(Count::BackupsLost, Subject::Guest(PHOTOS), run, "was not backed up")
+            }
+        })
+    }
+
+    /// When a window was open for `host`, or people wanted it on.
+    fn asked_for(&self, host: Host) -> Vec<Period> {
+        let mut asked = self.windows(host);
+        asked.extend(periods_of(&self.diary.wanted, host));
+        asked.extend(periods_of(&self.diary.by_hand, host));
+        asked
     }
 
     /// When anybody or anything wanted `host` to be on.
@@ -221,11 +265,10 @@ impl Judge<'_> {
             return vec![self.whole.clone()];
         }
 
-        let mut wanted = self.windows(host);
-        wanted.extend(periods_of(&self.diary.wanted, host));
-        wanted.extend(periods_of(&self.diary.by_hand, host));
+        let mut wanted = self.asked_for(host);
         if self.backup_hosts().contains(&host) {
-            wanted.extend(without(self.backup_runs(), periods_of(&self.diary.pauses, host)));
+            let runs = self.allowed_backups.iter().cloned();
+            wanted.extend(without(runs, periods_of(&self.diary.pauses, host)));
         }
         if self.storage_host() == Some(host) {
             // Whether the media host itself is on for nothing is checked separately.
@@ -337,7 +380,7 @@ impl Judge<'_> {
             .filter(|(exception, subject, _)| {
                 exception.excuses.contains(count) && is_concerned(*subject)
             })
-            .map(|(.., period)| period.clone());
+            .map(|(exception, subject, period)| self.excused(*count, exception, *subject, period));
         let unavoidable = self
             .diary
             .troubles
@@ -348,6 +391,26 @@ impl Judge<'_> {
             .map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY));
 
         without([period.clone()], excused.chain(unavoidable))
+    }
+
+    /// For how long an exception that was noted for this `period` excuses a harm. Only
+    /// `for_backups` ends the owner's own shutdown of a host.
+    fn excused(
+        &self,
+        count: Count,
+        exception: &Exception,
+        subject: Subject,
+        period: &Period,
+    ) -> Period {
+        let lasts_until_boot = count == Count::BackupsLost
+            && exception.words == SHUT_DOWN_BY_OWNER.words
+            && !self.home.wakes_for_every_backup();
+        if !lasts_until_boot {
+            return period.clone();
+        }
+
+        let boot = self.diary.times_up(subject).map(|up| up.start).find(|at| *at > period.start);
+        period.start..period.end.max(boot.unwrap_or(NEVER))
     }
 
     fn makes_unavoidable(&self, trouble: &Trouble, harm: &Harm) -> bool {
@@ -362,7 +425,6 @@ impl Judge<'_> {
             Cause::Unreachable | Cause::HiddenWakeFault => is_own || stands_in,
             Cause::LeftOff => is_own && is_loss && !harm.is_requested,
             Cause::CannotSleep | Cause::ShownWakeFault => is_own && !is_loss,
-            Cause::NoPolicyForBackups => count == Count::BackupsLost,
             Cause::Harmless => false,
         }
     }
@@ -486,7 +548,6 @@ impl Judge<'_> {
                 Cause::CannotSleep | Cause::ShownWakeFault => {
                     is_still_on && !self.had_other_trouble(warning)
                 }
-                Cause::NoPolicyForBackups => warning.code.contains("backup"),
                 Cause::Outage | Cause::Restart | Cause::Harmless => false,
             })
     }

@@ -44,6 +44,11 @@ pub fn widened(period: &Period, before: Duration, after: Duration) -> Period {
     period.start.saturating_sub(before)..period.end + after
 }
 
+/// The part that both periods share, which may be empty.
+pub fn overlap(one: &Period, other: &Period) -> Period {
+    one.start.max(other.start)..one.end.min(other.end)
+}
+
 /// The parts of `periods` that lie in none of the `holes`.
 pub fn without(
     periods: impl IntoIterator<Item = Period>,

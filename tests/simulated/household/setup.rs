@@ -43,7 +43,6 @@ fn keep_what_the_advice_cannot_write(home: &mut Home) {
     home.has_rule_for_all = home.shape == Shape::Single;
     home.windows.values_mut().for_each(|window| window.only_weekdays = false);
     home.apps.iter_mut().for_each(|app| app.measure = Measure::Default);
-    home.backup.iter_mut().for_each(|backup| backup.has_policy = true);
 
     let policy = &mut home.story["policy"];
     list(&mut policy["guests"]).retain(|rule| {
