@@ -242,7 +242,7 @@ pub fn refused_policy_sentence(why: &str) -> String {
 
 /// What to do about a policy that was refused.
 pub const REFUSED_POLICY_REMEDY: &str =
-    "spot check shows every error in the files with its line; run spot reload after the fix";
+    "fix that, and run spot reload; spot check shows each error in the text with its line";
 
 /// Says that the policies cannot be fetched. The command line shows the same sentence.
 pub fn unreached_policy_sentence(why: &str, status: &Status) -> String {
