@@ -1,5 +1,5 @@
-# The request ends 31 minutes before a window. When the VM has migrated, that window is too close for a sleep, so neither
-# the reply nor the notification may name a certain time.
+# The request ends 31 minutes before a window. That is so close to the shortest sleep that neither the reply nor the
+# notification names a certain time. Once the VM has migrated, the host does sleep, or the VM would only move back.
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }]
 policy:
@@ -17,4 +17,6 @@ events:
   - { at: "Mon 06:00", up: host3, for: 89m }
 ends: Mon 08:05
 expect:
-  - { from: "Mon 06:10", until: "Mon 08:05", on: [host3] }
+  - { from: "Mon 06:10", until: "Mon 07:29", on: [host3] }
+  - { from: "Mon 07:35", until: "Mon 07:55", off: [host3] }
+  - { from: "Mon 08:00", on: [host3] }

@@ -1,4 +1,4 @@
-# A guest that was requested without an end returns in later windows, like one that was started in PVE.
+# A guest that was requested without an end does not return in later windows either.
 home: single
 guests:
   - { vmid: 120, kind: vm, name: games, host: host1, disks: [{ storage: local-lvm }], state: stopped }
@@ -16,4 +16,4 @@ events:
   - { at: "Mon 18:30", up: 120 }
 ends: Tue 17:30
 expect:
-  - { at: "Tue 17:25", running: [120] }
+  - { at: "Tue 17:25", stopped: [120] }
