@@ -1,5 +1,5 @@
-# After a restart, spot does not know the disks of the guests of host2, which is off. While host2 boots, the status must
-# not promise that host3 stays off: it is woken as soon as host2 shows that a guest needs its storage.
+# After a restart, spot cannot read the disks of the guests of host2, which is off. The journal has them, so host3 is woken
+# for its storage while host2 still boots.
 home: reference
 hosts:
   - { name: host2, boot_seconds: 300 }
@@ -29,5 +29,5 @@ events:
   - { at: "Mon 13:00", up: host2, for: 1h }
 ends: Mon 13:30
 expect:
-  - { at: "Mon 13:03", off: [host3] }
+  - { at: "Mon 13:03", on: [host3] }
   - { at: "Mon 13:20", running: { 170: host2 } }

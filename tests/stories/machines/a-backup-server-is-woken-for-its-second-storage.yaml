@@ -1,4 +1,4 @@
-# The backup server is woken for one of its two storages. The weekly job for the other one would find it off.
+# The policy wakes the backup server for one of its two storages. It is woken for the weekly job to the other one too.
 home: single
 machines: [{ name: backup, kind: pbs, state: off, mac: "a8:a1:59:00:00:07" }]
 storages:
@@ -13,7 +13,8 @@ policy:
     host1: { tier: low }
     backup: { tier: medium, mac: "a8:a1:59:00:00:07", wake: { proven: true } }
   policies: [{ name: nightly, hosts: [backup], for_backups: { storage: daily, before: 10m } }]
-begins: Mon 09:00
-ends: Mon 11:00
+begins: Fri 21:00
+ends: Sat 07:00
 expect:
-  - { warned: [backup_missed], of: [backup] }
+  - { at: "Sat 04:00", off: [backup] }
+  - { from: "Sat 04:30", backed_up: [100] }
