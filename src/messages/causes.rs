@@ -16,7 +16,7 @@ pub const ROWS: &[Row] = &[
     ("partner_stays", "{kind} {partner}, which the HA manager keeps with it", ""),
     (
         "remedy/backup_upkeep",
-        "remove `upkeep: false` of {host}, or move {job} to a time at which {host} is on",
+        "set `upkeep: true` for {host}, or move {job} to a time at which {host} is on",
         "",
     ),
     (

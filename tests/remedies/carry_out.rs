@@ -154,8 +154,9 @@ fn helps(name: &str, case: &Case) -> Result<(), Failed> {
     Ok(())
 }
 
-/// Whether a block contains all fixed words of a row.
+/// Whether a block contains all fixed words of a row. A shared remedy takes the place of the row's.
 fn is_of(block: &BlockView, (_, sentence, remedy): Row) -> bool {
+    let remedy = if block.code == BlockCode::BackupMissed { "" } else { remedy };
     let shown = format!("{} {}", block.sentence, block.remedy);
     let row = format!("{sentence}{{}}{remedy}").replace("[spot", "spot").replace(']', "{}");
     let is_placeholder = |piece: &&str| piece.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
@@ -170,7 +171,7 @@ fn with_line(policy: &Value, block: &BlockView, line: Value) -> Value {
         policy["policies"].as_array_mut().expect("the base has policies").push(line);
     } else if has(&["quorum"]) {
         merge(&mut policy, &line);
-    } else if has(&["wake", "inhibit", "tier"]) {
+    } else if has(&["wake", "inhibit", "tier", "upkeep"]) {
         let host = block.host.as_ref().expect("the line is for a host");
         merge(&mut policy["hosts"][host.as_str()], &line);
     } else {

@@ -201,12 +201,13 @@ cases:
     story:
       guests: [&office { vmid: 130, kind: vm, host: host2, memory_mib: 512, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130" }]
-  blocked backup_missed:
+  causes remedy/backup_upkeep:
     at: Mon 08:05
     then: { on: [host3], backed_up: [130] }
     story:
       guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy: { hosts: { host3: { upkeep: false } } }
       ends: Mon 08:28
   blocked backup_missed/repeated:
     at: Mon 08:05
@@ -217,7 +218,7 @@ cases:
       guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "130", repeat-missed: 1, lasts: 1m }]
       policy:
-        hosts: { backup: { tier: medium, mac: "a8:a1:59:00:00:07", serves: [{ storage: pbs, busy_when: backups }] } }
+        hosts: { host3: { upkeep: false }, backup: { tier: medium, mac: "a8:a1:59:00:00:07" } }
         policies:
           - { name: mornings, hosts: [backup], run: [{ from: "07:00", to: "09:00" }] }
           - { name: evenings, hosts: [host3], run: [{ from: "17:00", to: "23:00" }] }
@@ -229,7 +230,7 @@ cases:
       storages: [{ name: san, kind: iscsi, shared: true, served_by: host2 }]
       guests: [{ vmid: 130, kind: vm, host: host1, state: stopped, disks: [{ storage: san }] }]
       backups: [{ id: morning, schedule: "08:55", storage: nas, vmid: "130", lasts: 1m }]
-      policy: { hosts: { host2: { serves: [{ storage: san, busy_when: guests }] } } }
+      policy: { hosts: { host2: { upkeep: false } } }
       ends: Mon 08:58
   blocked backup_held_off/paused:
     at: Mon 08:05
@@ -402,7 +403,7 @@ cases:
       backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "100", lasts: 1m }]
       policy:
         hosts:
-          backup: { tier: medium, mac: "a8:a1:59:00:00:07", serves: [{ storage: pbs, busy_when: backups }] }
+          backup: { tier: medium, mac: "a8:a1:59:00:00:07", upkeep: false }
       ends: Mon 08:28
   blocked unproven/unsupported:
     at: Mon 08:05

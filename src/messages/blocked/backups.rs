@@ -31,12 +31,12 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_lost/server",
         "backup job {job}, whose storage needs {host}, failed on {on} ({time}): {status}",
-        "repeat the backup in PVE; if {host} was not ready in time, raise its `wake_ahead`",
+        "repeat the backup in PVE; if {host} was not ready in time, raise its `ahead`",
     ),
     (
         "backup_lost/guest",
         "backup job {job}, whose storage needs guest {guest}, failed on {on} ({time}): {status}",
-        "start that guest if it is stopped, or raise its startup delay in PVE if it was still booting; then repeat the backup in PVE",
+        "start that guest, or raise its startup delay if it was booting; then repeat the backup in PVE",
     ),
     (
         "backup_lost/repeated",
@@ -51,7 +51,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "backup_lost/unfinished",
         "backup job {job} did not begin on {host}, or was interrupted there ({time})",
-        "repeat the backup in PVE; if {host} was still starting at that time, raise its `wake_ahead`",
+        "repeat the backup in PVE; if {host} was still starting at that time, raise its `ahead`",
     ),
     (
         "backup_lost/skipped",

@@ -45,8 +45,8 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
-        story: "a-repeated-backup-would-find-an-undeclared-host-asleep",
-        says: &["Its storage needs host3", "add host2 to the hosts of policy backups"],
+        story: "a-repeated-backup-would-find-its-server-asleep",
+        says: &["Its storage needs archive", "set `upkeep: true` for host2"],
         never_says: &[],
     },
     Case {

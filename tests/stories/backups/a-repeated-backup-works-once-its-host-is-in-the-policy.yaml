@@ -1,4 +1,4 @@
-# The owner follows the warning, and adds host2 to the policy that wakes the backup server.
+# host2 has no upkeep. After the warning, the owner adds it to the policy that wakes the backup server.
 home: pair
 machines: [{ name: archive, kind: pbs, state: off, mac: "a8:a1:59:00:00:08", boot_seconds: 60 }]
 storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by: archive }]
@@ -9,7 +9,7 @@ policy:
   quorum: { qnetd: outside }
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     archive: { tier: medium, mac: "a8:a1:59:00:00:08", wake: { proven: true } }
   guests: [{ match: { any: true }, otherwise: shutdown, in_use: wait }]
   policies:

@@ -1,4 +1,4 @@
-# host2 is on in the evening. The backup server is on only for the job, which has "Repeat missed". PVE repeats the job
+# host2 has no upkeep, and is on in the evening. The backup server is on only for the job, which has "Repeat missed". PVE repeats the job
 # when host2 boots, while the server sleeps. The owner must be warned before the first run is lost.
 home: pair
 machines: [{ name: archive, kind: pbs, state: off, mac: "a8:a1:59:00:00:08", boot_seconds: 60 }]
@@ -10,7 +10,7 @@ policy:
   quorum: { qnetd: outside }
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     archive: { tier: medium, mac: "a8:a1:59:00:00:08", wake: { proven: true } }
   guests: [{ match: { any: true }, otherwise: shutdown, in_use: wait }]
   policies:

@@ -1,4 +1,4 @@
-# A stopped guest keeps no storage server on, but its backup must read its disk.
+# A stopped guest keeps no storage server on, but its backup must read its disk. So the server is woken for it.
 home: reference
 storages: [{ name: san, kind: iscsi, shared: true, served_by: host2 }]
 guests:
@@ -14,6 +14,8 @@ policy:
   policies:
     - { name: office, hosts: [host2], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
 begins: Mon 12:00
-ends: Mon 20:00
+ends: Tue 04:00
 expect:
-  - { warned: [backup_missed], of: [host2] }
+  - { from: "Mon 19:00", until: "Tue 01:30", off: [host2] }
+  - { from: "Tue 02:00", backed_up: [130] }
+  - { at: "Tue 03:55", off: [host2] }

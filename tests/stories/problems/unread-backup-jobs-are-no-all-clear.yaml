@@ -8,7 +8,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02" }
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
 begins: Mon 12:00
 events:

@@ -1,4 +1,4 @@
-# host2 has no `upkeep`, so it is not woken. While it is off, its last scrub becomes 70 days old and its
+# host2 has `upkeep: false`, so it is not woken. While it is off, its last scrub becomes 70 days old and its
 # certificate has only 10 days left. The owner is warned of both, although spot was restarted meanwhile.
 home: reference
 hosts: [{ name: host2, pools: [{ scrubbed_days_ago: 69 }], certificate: { ends_in_days: 11 } }]
@@ -7,7 +7,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
+    host2: { tier: medium, upkeep: false, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [201] }, prefer: [host2], otherwise: shutdown }]
   policies:

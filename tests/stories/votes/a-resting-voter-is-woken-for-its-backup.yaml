@@ -1,5 +1,4 @@
-# host2 is on for its vote, but sleeps during the night window of host3. That is when its backup runs, so the owner is
-# warned beforehand.
+# host2 is on for its vote, but sleeps during the night window of host3. That is when its backup runs, so it is woken.
 home: stock
 storages: [{ name: synology, kind: nfs, shared: true, content: backup }]
 backups: [{ id: nightly, schedule: "02:00", storage: synology, vmid: "103", lasts: 20m }]
@@ -14,7 +13,8 @@ policy:
   policies: [{ name: night, hosts: [host3], run: [{ from: "22:00", to: "06:00" }] }]
 begins: Sat 17:00
 events: []
-ends: Sun 01:00
+ends: Sun 04:00
 expect:
   - { at: "Sat 23:00", off: [host2] }
-  - { warned: [backup_missed], of: [host2] }
+  - { from: "Sun 02:00", backed_up: [103] }
+  - { at: "Sun 03:55", off: [host2] }

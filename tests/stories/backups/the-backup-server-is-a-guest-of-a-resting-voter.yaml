@@ -1,4 +1,4 @@
-# The backup server is a VM on host2, which sleeps while host3 has the vote. The owner is warned before the job fails.
+# The backup server is a VM on host2, which sleeps while host3 has the vote. host2 is woken for the job.
 home: stock
 storages: [{ name: pbs, kind: pbs, shared: true, content: backup, served_by_guest: 210 }]
 backups: [{ id: nightly, schedule: "21:00", storage: pbs, vmid: "100", lasts: 40m }]
@@ -16,6 +16,7 @@ policy:
   policies:
     - { name: hours3, hosts: [host3], run: [{ from: "17:00", to: "23:00" }] }
 begins: Mon 12:00
-ends: Mon 20:00
+ends: Mon 22:50
 expect:
-  - { until: "Mon 20:00", warned: [backup_missed], of: [host2] }
+  - { at: "Mon 19:00", off: [host2] }
+  - { from: "Mon 21:00", backed_up: [100] }

@@ -1,5 +1,5 @@
-# The backup server runs on host3, which is on only for the job. No `serves` says so, but PVE has its address. host2
-# repeats the job in the afternoon, when host3 is off.
+# The backup server runs on host3, which is on only for the job. host2 would repeat the job in the afternoon, when host3
+# is off. So it is woken for the run.
 home: reference
 hosts: [{ name: host3, state: on }]
 storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by: host3 }]
@@ -16,7 +16,8 @@ policy:
     - { name: evenings, hosts: [host2], run: [{ from: "16:00", to: "23:00" }] }
     - { name: backups, hosts: [host3], for_backups: { storage: pbs, before: 10m } }
 begins: Mon 18:00
-ends: Tue 01:00
+ends: Tue 05:00
 expect:
-  - { warned: [backup_missed], of: [host2] }
-  - { at: "Tue 00:30", off: [host2, host3], shown: [backup_missed], of: [host2] }
+  - { at: "Tue 00:30", off: [host2, host3] }
+  - { from: "Tue 03:00", backed_up: [200] }
+  - { at: "Tue 04:55", off: [host2, host3] }
