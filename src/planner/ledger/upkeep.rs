@@ -35,7 +35,7 @@ pub struct Tries {
 pub struct HostHealth {
     pub pools: BTreeMap<String, PoolRecord>,
     pub certificates: Vec<Certificate>,
-    /// The time zone of its timers.
+    /// The time zone of its timers; `None` until the host has been read.
     pub zone: Option<String>,
 }
 
@@ -94,7 +94,7 @@ impl HostHealth {
         let answer = seen.last_answer(&Question::Certificates(host.clone()));
         if let Some(Answer::Certificates { certificates, zone }) = answer {
             health.certificates.clone_from(certificates);
-            health.zone = health.has_chores().then(|| zone.clone());
+            health.zone = Some(zone.clone());
         }
 
         health

@@ -53,7 +53,7 @@ pub(super) fn storages_missing(host: &HostName, storages: &BTreeSet<String>) -> 
 
 pub(super) fn health(host: &HostName, health: &HostHealth) -> String {
     if !health.has_chores() {
-        return format!("{host} no longer shows a ZFS pool or a certificate");
+        return format!("{host} shows no ZFS pool and no certificate");
     }
 
     let mut facts = Vec::new();
