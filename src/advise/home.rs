@@ -178,11 +178,7 @@ impl Home {
     pub fn with_rules_for_tags(mut self) -> Result<Home, String> {
         let stop = DraftEntry::new(
             phrase!(ADVISE, "rule/stop_tag"),
-            [
-                ("match", single("tag", STOP_TAG)),
-                ("otherwise", "shutdown".into()),
-                ("in_use", "wait".into()),
-            ],
+            [("match", single("tag", STOP_TAG)), ("otherwise", "shutdown".into())],
         );
         let moves = DraftEntry::new(
             phrase!(ADVISE, "rule/move_tag"),
@@ -190,7 +186,6 @@ impl Home {
                 ("match", single("tag", MOVE_TAG)),
                 ("restart", true.into()),
                 ("local_disks", "move".into()),
-                ("in_use", "wait".into()),
             ],
         );
 
