@@ -57,6 +57,24 @@ fn the_confirmation_for_a_host_whose_vote_is_needed() {
 }
 
 #[test]
+fn a_drain_that_is_carried_out_at_once_is_not_called_blocked() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "host1 has most of the votes");
+
+    let page = load(&mut scene, "/ask/drain/host1");
+    assert!(page.contains("host1 will be drained") && !page.contains("Blocked for now"), "{page}");
+}
+
+#[test]
+fn the_details_of_a_running_guest_say_why_it_has_no_stop_button() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "the guests of host2 have come up with it");
+
+    let page = load(&mut scene, "/host/host2");
+    assert!(page.contains("No Stop button") && !page.contains("/ask/stop-guest/"), "{page}");
+}
+
+#[test]
 fn nothing_is_said_to_have_happened_before_it_has() {
     let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
     scene.at("Mon 19:00", "host2 is on for the evening");
