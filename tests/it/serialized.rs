@@ -8,16 +8,15 @@ use spot_planner::ledger::{Entry, Wants};
 
 const ENTRIES: &str = "\
     started stopped lease_granted lease_booked booking_ended lease_ended door_quiet \
-    schedule_resumed lease_followed guest_asked guest_ask_over emptying_asked emptying_released \
-    frozen thawed proof_asked proof_ended host_came way_tried energy_counted host_up \
-    power_was_out host_answered host_processor host_ready host_left wake_estimated wake_served \
-    pool_needs pool_spares host_wanted wake_proven wake_unproven wake_vouched wake_failed \
-    guest_moved guest_survived guest_started_late guest_left_paused guest_moved_away \
-    guest_parked guest_back guest_left_alone guest_gone guest_unlisted guest_known guest_cards \
+    schedule_resumed emptying_asked emptying_released frozen thawed proof_asked proof_ended \
+    host_came way_tried energy_counted host_up power_was_out host_answered host_processor \
+    host_ready host_left wake_estimated wake_served pool_needs pool_spares wake_proven \
+    wake_unproven wake_vouched wake_failed guest_moved guest_survived guest_left_paused \
+    guest_moved_away guest_parked guest_back guest_left_alone guest_gone guest_known guest_cards \
     signal_turned hours_chosen config_version votes_seen device_seen backup_jobs backup_began \
-    backup_over stop_failed sleep_declined rest_in_vain clock_stepped clock_settled \
-    stranger_seen begun progress held hold_lifted refused policy_taken policy_refused \
-    policies_unreached policies_reached";
+    backup_over stop_failed sleep_declined clock_stepped clock_settled stranger_seen begun \
+    progress held hold_lifted refused policy_taken policy_refused policies_unreached \
+    policies_reached";
 const MOVES: &str = "wake empty rest place stop";
 const WANTS: &str = "awake rest";
 
