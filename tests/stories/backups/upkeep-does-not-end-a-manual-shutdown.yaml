@@ -17,4 +17,4 @@ events: [{ at: "Mon 20:00", press: host2 }]
 ends: Tue 05:00
 expect:
   - { from: "Mon 20:10", off: [host2] }
-  - { warned: [backup_missed], of: [host2] }
+  - { warned: [backup_held_off, backup_failed], of: [host2] }
