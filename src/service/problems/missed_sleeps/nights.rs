@@ -318,11 +318,10 @@ impl HostNights {
     /// Judges a night that has ended because the host is wanted again.
     fn decide(&mut self, turn: &Turn<'_>) {
         let Some(mut night) = self.undecided.take() else { return };
-        let state = |(obstacle, _): &(Obstacle, Timestamp)| {
-            if is_use(&obstacle.cause) { (turn.use_of)(obstacle.cause.guest) } else { Use::Active }
-        };
+        let state =
+            |cause: &OnCause| if is_use(cause) { (turn.use_of)(cause.guest) } else { Use::Active };
 
-        match night.obstacles.iter().map(state).max() {
+        match night.last_causes().map(state).max() {
             // A use may still end before the window opens.
             Some(Use::Active) if !matches!(turn.demand, Demand::Wanted(Want::Soon)) => {
                 self.lose(&mut night, Stage::Interrupted, turn);
@@ -388,6 +387,15 @@ impl HostNights {
 impl Night {
     fn has_reached_limit(&self, now: Timestamp) -> bool {
         self.obstacles.iter().filter_map(|(obstacle, _)| obstacle.limit).any(|limit| limit <= now)
+    }
+
+    /// What kept the host on last. If that was a use, the other uses of this night count too, because
+    /// guests may be busy in turns.
+    fn last_causes(&self) -> impl Iterator<Item = &OnCause> {
+        let last = self.obstacles.iter().map(|(obstacle, _)| &obstacle.cause);
+        let was_use = last.clone().any(is_use);
+        let all = self.costs.iter().map(|cost| &cost.cause);
+        last.chain(all.filter(move |cause| was_use && is_use(cause)))
     }
 
     /// Whether the host was kept on for long enough to have slept, in a night that may still count.
