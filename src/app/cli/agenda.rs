@@ -517,7 +517,14 @@ policies:
         let mut agenda = Agenda::of(&policy, &[], None, from, 2);
         let until = agenda.end();
         let sentence = "guest 130 cannot leave".to_owned();
-        let periods = vec![WeekPeriod { from, until, kind: OnKind::Guests, sentence, open: false }];
+        let periods = vec![WeekPeriod {
+            from,
+            until,
+            kind: OnKind::Guests,
+            sentence,
+            open: false,
+            ends_with_backup: false,
+        }];
         agenda.hours.push(HostHours { host: "host2".into(), periods });
 
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
@@ -531,7 +538,14 @@ policies:
         for (seconds, listed) in [(20, 0), (60, 1)] {
             let until = from + Duration::from_secs(seconds);
             let sentence = String::new();
-            let period = WeekPeriod { from, until, kind: OnKind::Person, sentence, open: false };
+            let period = WeekPeriod {
+                from,
+                until,
+                kind: OnKind::Person,
+                sentence,
+                open: false,
+                ends_with_backup: false,
+            };
             assert_eq!(periods_outside_windows(&[], &[period], end).len(), listed, "{seconds} s");
         }
     }

@@ -211,6 +211,7 @@ mod tests {
             kind,
             sentence: String::new(),
             open,
+            ends_with_backup: false,
         };
         let periods =
             vec![period(0, 2, OnKind::Blocked, true), period(2, 6, OnKind::Schedule, false)];
@@ -249,6 +250,7 @@ mod tests {
                 kind: OnKind::Schedule,
                 sentence: "evenings".into(),
                 open,
+                ends_with_backup: false,
             };
             let hours =
                 HostHours { host: "host2".into(), periods: periods.iter().map(period).collect() };

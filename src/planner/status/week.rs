@@ -85,6 +85,10 @@ pub struct WeekPeriod {
     /// use, a backup or a signal. `until` then only says how far the period is drawn.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub open: bool,
+    /// It belongs to a window that lasts until its backups have ended. This is known only in the
+    /// service's process.
+    #[serde(skip)]
+    pub ends_with_backup: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -186,7 +190,15 @@ fn past_periods_and_totals(
         }
 
         let sentence = cause.sentence.clone();
-        WeekPeriod { from, until, kind: cause.kind, sentence, open: false }.append_to(&mut periods);
+        WeekPeriod {
+            from,
+            until,
+            kind: cause.kind,
+            sentence,
+            open: false,
+            ends_with_backup: false,
+        }
+        .append_to(&mut periods);
 
         let watt_seconds = watts.map(|watts| u64::from(watts) * seconds);
         match sums.iter_mut().find(|sum| sum.cause.is_same_as(cause)) {

@@ -4,7 +4,7 @@ mod legend;
 
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
-use spot_messages::{phrase, with_capital};
+use spot_messages::with_capital;
 use spot_model::HostName;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::BookingView;
@@ -153,21 +153,12 @@ impl Chart<'_> {
         }
 
         let WeekPeriod { from, sentence, .. } = period;
-        let continues =
-            |earlier: &&WeekPeriod| earlier.until == *from && earlier.sentence == *sentence;
-        self.ctx.localise(&if self.is_for_backups(period) && all.iter().any(continues) {
+        let continues = |earlier: &&WeekPeriod| earlier.until == *from && earlier.ends_with_backup;
+        self.ctx.localise(&if period.ends_with_backup && all.iter().any(continues) {
             format!("After {from:.0} it stays on until the backup has ended.")
         } else {
             format!("May be on from {from:.0}: {sentence}.")
         })
-    }
-
-    /// Whether the period is that of a schedule that has no windows but those for backups.
-    fn is_for_backups(&self, period: &WeekPeriod) -> bool {
-        let rules = self.ctx.published.policy.iter().flat_map(|policy| policy.rules());
-        rules
-            .filter(|rule| rule.for_backups.is_some() && rule.run.is_empty())
-            .any(|rule| period.sentence == phrase!(REASONS, "window", policy = rule.name))
     }
 
     fn title(&self, why: &str, from: Timestamp, until: Timestamp) -> String {

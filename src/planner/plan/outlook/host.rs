@@ -142,6 +142,8 @@ pub struct ForeseenStay {
     /// How long before this stay its host is woken. `None` means as early as for a window.
     pub lead: Option<Duration>,
     pub guest_elsewhere: Option<GuestElsewhere>,
+    /// It is a window that lasts until its backups have ended.
+    pub ends_with_backup: bool,
 }
 
 /// Where a stay comes from, which decides what takes priority over it.
@@ -430,6 +432,7 @@ impl ForeseenStay {
             trust: Trust::Ignored,
             lead: None,
             guest_elsewhere: None,
+            ends_with_backup: false,
         }
     }
 

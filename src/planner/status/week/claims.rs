@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use super::WeekPeriod;
 use crate::ledger::OnKind;
-use crate::plan::outlook::own_hours::{OwnPeriod, Wakes};
+use crate::plan::outlook::own_hours::{OwnPeriod, OwnReason, Wakes};
 
 /// A time in which something keeps a host on.
 pub(super) struct OnClaim {
@@ -16,6 +16,7 @@ pub(super) struct OnClaim {
     pub kind: OnKind,
     pub sentence: String,
     pub wakes: Wakes,
+    pub ends_with_backup: bool,
 }
 
 /// How long a host stays on after each wake.
@@ -42,13 +43,21 @@ impl MinOn {
 impl From<&OwnPeriod<'_>> for OnClaim {
     fn from(period: &OwnPeriod<'_>) -> OnClaim {
         let (kind, sentence) = period.cause();
-        OnClaim { times: period.times.clone(), kind, sentence, wakes: period.wakes }
+        let ends_with_backup = !period.is_ahead
+            && matches!(period.reason, OwnReason::Stay(stay) if stay.ends_with_backup);
+        OnClaim {
+            times: period.times.clone(),
+            kind,
+            sentence,
+            wakes: period.wakes,
+            ends_with_backup,
+        }
     }
 }
 
 impl OnClaim {
     pub fn new(times: Range<Timestamp>, kind: OnKind, sentence: &str, wakes: Wakes) -> OnClaim {
-        OnClaim { times, kind, sentence: sentence.to_owned(), wakes }
+        OnClaim { times, kind, sentence: sentence.to_owned(), wakes, ends_with_backup: false }
     }
 }
 
@@ -106,7 +115,8 @@ pub(super) fn periods(
         is_on = from < until;
         if is_on && let Some(first) = present.iter().min_by_key(|claim| claim.kind) {
             let sentence = first.sentence.clone();
-            WeekPeriod { from, until, kind: first.kind, sentence, open: false }
+            let ends_with_backup = first.ends_with_backup;
+            WeekPeriod { from, until, kind: first.kind, sentence, open: false, ends_with_backup }
                 .append_to(&mut periods);
         }
     }

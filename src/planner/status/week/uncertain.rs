@@ -254,6 +254,7 @@ pub(super) fn add_min_on_after_votes(
             kind: OnKind::Blocked,
             sentence: KEPT_BY_MIN_ON.to_owned(),
             open: true,
+            ends_with_backup: false,
         }));
     }
     periods.sort_by_key(|period| period.from);
@@ -353,6 +354,7 @@ fn backup_windows(
 ) -> Vec<ForeseenStay> {
     let stay = |Opening { opens, closes }| ForeseenStay {
         sentence: policy.title_of(&rule.name),
+        ends_with_backup: closes.is_none(),
         earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
         latest_end: closes.unwrap_or(times.start.max(opens + jobs.before) + ASSUMED_BACKUP),
         trust: Trust::KeepsVote,
