@@ -50,10 +50,10 @@ use spot_model::{
 };
 use spot_planner::detect;
 use spot_planner::facts::Facts;
+use spot_planner::facts::hosts::pools::suspension_warning;
 use spot_planner::facts::hosts::sender;
 use spot_planner::facts::leases::{active, requests};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
-use spot_planner::plan::reports::upkeep::suspension_warning;
 use spot_planner::status::CommandWant;
 use spot_policy::{HostSettings, Policy};
 pub(super) use times::CommandForecast;

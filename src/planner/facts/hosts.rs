@@ -2,6 +2,7 @@
 
 pub mod cost;
 pub(crate) mod logins;
+pub mod pools;
 pub mod readiness;
 pub mod sender;
 pub mod spare;

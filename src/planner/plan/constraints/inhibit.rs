@@ -32,10 +32,10 @@ use self::tasks::{no_foreign_task, no_machine_task};
 use super::affinity::is_following_partner;
 use super::rules::locked;
 use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
+use crate::facts::hosts::pools::suspension_warning;
 use crate::facts::priority::outage;
 use crate::facts::{Blocked, Blocker, PlanResult, blocked};
 use crate::plan::context::PlanContext;
-use crate::plan::reports::upkeep::suspension_warning;
 
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);

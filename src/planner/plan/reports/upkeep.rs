@@ -9,8 +9,9 @@ use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
 use spot_model::{HostName, Question, Tier};
 use spot_policy::HostSettings;
 
+use crate::facts::hosts::pools::suspension_warning;
 use crate::facts::{Blocked, blocked};
-use crate::ledger::upkeep::{Chore, HostHealth, PoolRecord, UpkeepRecord};
+use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
 use crate::plan::context::PlanContext;
 use crate::reasons::ReasonSource;
 use crate::reasons::upkeep::{EXPIRY_WARNED_BEFORE, UpkeepWindow, is_given_up, next_windows};
@@ -92,12 +93,6 @@ pub fn warnings(
     let scrub = scrub_warning(host, settings, record, now);
     let certificate = certificate_warning(host, settings, record, now);
     suspension_warning(host, &record.health).into_iter().chain(scrub).chain(certificate).collect()
-}
-
-/// Names the suspended pools of `host`. The same block keeps the host on when it is due to sleep.
-pub fn suspension_warning(host: &HostName, health: &HostHealth) -> Option<Blocked> {
-    let pools = list(health.suspended_pools());
-    (!pools.is_empty()).then(|| blocked!("zfs_suspended", host, pools))
 }
 
 fn scrub_warning(
