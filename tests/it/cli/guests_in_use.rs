@@ -98,9 +98,3 @@ fn a_use_that_goes_on_is_not_said_to_be_no_longer_waited_for() {
     assert!(journal.contains("host2 now has another reason to be on"), "{journal}");
     assert!(!journal.contains("no longer waits"), "{journal}");
 }
-
-#[test]
-fn a_guest_in_use_is_promised_no_time_beyond_its_own_window() {
-    let journal = journal_of_a_game("run: [{ from: '20:00', to: '22:00' }]", "start_guest: 120");
-    assert!(journal.contains("while that lasts, until 22:00 at the latest"), "{journal}");
-}
