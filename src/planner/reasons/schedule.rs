@@ -103,7 +103,7 @@ fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Open
     let from = opening.opens.max(facts.now);
     Reason {
         until: opening.closes.map(|closes| record.end_before_booking(from, closes)),
-        schedule: Some(policy.to_owned()),
+        schedule: (!is_upkeep).then(|| policy.to_owned()),
         guests: GuestScope::All,
         ..Reason::new(source, sentence, opening.opens)
     }
