@@ -73,7 +73,7 @@ fn answers(home: &Home, advised: &spot_advise::Home) -> Answers {
     let mut answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
     for host in &home.sleepers {
         let hours = home.windows.get(host).map_or(HostHours::Unchanged, |window| {
-            let off = format!("{}-{}", window.to_hour % 24, window.from_hour);
+            let off = format!("{:02}:00-{:02}:00", window.to_hour % 24, window.from_hour);
             off.parse().expect("these are hours")
         });
         answers.hours.insert((*host).into(), hours);
