@@ -128,7 +128,7 @@ policies:
     assert!(code == 2 && err.contains("would be in the same directory as"), "{err}");
 
     let choices =
-        ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
+        ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "shutdown"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
     let advice = advise(&home, &[&choices[..], &figures].concat());
 
@@ -175,7 +175,7 @@ fn a_policy_that_closes_too_early_is_shown_with_every_use_that_it_misses() {
     let home = Home::without_policy(WORLD, SPEED);
     let early = "timezone: UTC
 hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
-guests: [{ match: { any: true }, otherwise: shutdown }]
+guests: [{ match: { any: true }, otherwise: shutdown, in_use: ignore }]
 policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10h }, { from: 'Fri 08:00', for: 4h }] }]
 ";
     home.write("early.yaml", early);
@@ -213,7 +213,7 @@ hosts:
 #[ignore = "slow; tests/run advise runs it"]
 fn too_little_history_gives_no_hours_and_no_shutdown() {
     let home = Home::without_policy(&format!("history_days: 3{WORLD}"), SPEED);
-    let advice = advise(&home, &["--choose", "stop"]);
+    let advice = advise(&home, &["--choose", "shutdown"]);
     let host = &advice["hosts"][0];
     let text = advice["policy"]["text"].as_str().expect("text");
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
@@ -233,7 +233,7 @@ policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
 ";
     home.write("policies/own.yaml", old);
 
-    let advice = advise(&home, &["--choose", "stop"]);
+    let advice = advise(&home, &["--choose", "shutdown"]);
     let text = advice["policy"]["text"].as_str().expect("text");
     assert!(text.contains("name: by-day") && !text.contains("vmid"), "{text}");
 }
@@ -403,7 +403,7 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
     let (dns, sentence) = fate(&unasked, 101);
     assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
 
-    let proposed = advise(&home, &["--yes", "--choose", "stop"]);
+    let proposed = advise(&home, &["--yes", "--choose", "shutdown"]);
     assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
     assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=shutdown"));
     assert!(!proposed["next_steps"].to_string().contains("mode: act"), "{proposed:#}");

@@ -342,6 +342,7 @@ cases:
     at: Mon 08:05
     then: *off
     story:
+      begins: Mon 07:40
       events: [{ at: Mon 07:57, login: host2 }]
   blocked zfs_scan:
     at: Mon 08:05

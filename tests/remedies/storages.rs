@@ -106,7 +106,7 @@ fn of_a_host() -> Result<(), Failed> {
     story["policy"]["hosts"]["host2"]["serves"] = json!([{ "storage": "old" }]);
     // With a guest that stops too, either could be the server.
     let mut without_guest = story.clone();
-    without_guest["guests"][0]["state"] = "stopped".into();
+    without_guest["guests"] = json!([{ "vmid": 103, "state": "stopped" }]);
 
     merge(&mut story["policy"]["hosts"]["host2"], &line_after_a_night(&without_guest)?);
     keeps_its_disks_at_night(&story)

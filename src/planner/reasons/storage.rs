@@ -126,10 +126,8 @@ fn reason_to_serve(
         .fold(since, Timestamp::max);
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
-    let guests = match storage.source {
-        Source::Experience => GuestScope::All,
-        _ => GuestScope::None,
-    };
+    let guests =
+        if *storage.source == Source::Experience { GuestScope::All } else { GuestScope::None };
     Some(Reason { guests, ..Reason::new(source, text, since) })
 }
 

@@ -62,6 +62,6 @@ fn port_of(kind: &str) -> u16 {
         "cifs" => 445,
         "pbs" => 8007,
         "iscsi" | "iscsidirect" | "zfs" => 3260,
-        _ => 443,
+        _of_a_plugin => 443,
     }
 }

@@ -62,13 +62,10 @@ impl StorageServer {
     /// Whether any backup may write to the storage, so that its server waits for each.
     pub fn takes_backups(&self, seen: &Observation) -> bool {
         let config = seen.storage_configs().and_then(|configs| configs.get(&self.storage));
-        match self.source {
-            Source::Policy { for_guests: true, for_backups: true } => {
-                config.is_none_or(|config| config.content.holds_backups)
-            }
-            Source::Policy { for_backups, .. } => for_backups,
-            _ => config.is_some_and(|config| config.content.holds_backups),
-        }
+        let Source::Policy { for_guests, for_backups } = self.source else {
+            return config.is_some_and(|config| config.content.holds_backups);
+        };
+        for_backups && (!for_guests || config.is_none_or(|config| config.content.holds_backups))
     }
 }
 
