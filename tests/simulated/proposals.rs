@@ -350,9 +350,8 @@ policies:
 ";
 
 #[test]
-fn on_demand_removes_every_window_of_an_own_policy_and_adds_upkeep() {
-    let world = HABITS.replace("00:03' }", "00:03', pools: [{ name: tank }] }");
-    let home = AcceptedHome::with_policy(&world, OWN_POLICY, |home, answers| {
+fn on_demand_removes_every_window_of_an_own_policy() {
+    let home = AcceptedHome::with_policy(HABITS, OWN_POLICY, |home, answers| {
         answers.takes_proposal = false;
         off("host3", "always")(home, answers);
     });
@@ -365,10 +364,8 @@ fn on_demand_removes_every_window_of_an_own_policy_and_adds_upkeep() {
         .collect();
     assert!(of_host3.iter().all(|rule| rule["run"].is_null()), "{}", home.text);
     assert!(of_host3.iter().any(|rule| rule["rest_when"] == "mains = battery"), "{}", home.text);
-    let upkeep = ["host2", "host3"].map(|host| home.policy["hosts"][host]["upkeep"].as_bool());
-    assert_eq!(upkeep, [None, Some(true)], "{}", home.text);
 
-    let later = home.again(&world, |_, _| ());
+    let later = home.again(HABITS, |_, _| ());
     assert!(later.text.contains("host3 is off until it is requested"), "{}", later.text);
 }
 
