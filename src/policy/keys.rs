@@ -63,7 +63,9 @@ pub(super) fn mapping(rows: impl IntoIterator<Item = KeyInfo>) -> Value {
         schema["description"] = help.trim().into();
         if required {
             needed.push(key);
-        } else if !["", "none", "nothing", "no host", "unlimited"].contains(&default.as_str()) {
+        } else if !["", "none", "nothing", "no host", "unlimited", "default"]
+            .contains(&default.as_str())
+        {
             schema["default"] = serde_json::from_str(&default).unwrap_or_else(|_| default.into());
         }
         keys.insert(key.to_owned(), schema);
