@@ -68,7 +68,8 @@ fn homes_keep_their_hours() {
 }
 
 fn only_backups_are_uncertain() {
-    let agenda = agenda(&run(&home("{ ends: Mon 16:05 }")));
+    // Until a host has been on, `spot` cannot know whether it needs upkeep.
+    let agenda = agenda(&run(&home("{ ends: Tue 16:05 }")));
 
     let periods: Vec<_> = agenda.hours[0]
         .periods
@@ -77,7 +78,7 @@ fn only_backups_are_uncertain() {
         .collect();
     assert_eq!(
         periods,
-        ["Mon 17:00 Mon 23:00 false", "Tue 03:00 Tue 03:15 false", "Tue 03:15 Tue 04:00 true"]
+        ["Tue 17:00 Tue 23:00 false", "Wed 03:00 Wed 03:15 false", "Wed 03:15 Wed 04:00 true"]
     );
 }
 
