@@ -2,12 +2,17 @@
 //! host will make a backup then, and has anything new to back up.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, HostName};
 use spot_policy::Policy;
 
 use crate::ledger::Ledger;
+
+/// A host that is on this shortly before a run is expected to be on for it. That leaves a server
+/// enough time to boot.
+const STILL_ON_AFTER: Duration = Duration::from_hours(1);
 
 /// The run of `job` that is due `at` that time, as seen `now`.
 #[derive(Clone, Copy)]
@@ -61,9 +66,10 @@ impl<'a> UpkeepRun<'a> {
 
     /// Whether `host` will be on for this run, and so write to the storage of the job.
     fn will_back_up(self, host: &HostName) -> bool {
-        let UpkeepRun { policy, ledger, job, at, .. } = self;
+        let UpkeepRun { policy, ledger, job, now, at } = self;
         let record = ledger.host(host);
-        if record.member || ledger.waking(host).is_some() {
+        let is_on = record.member || ledger.waking(host).is_some();
+        if is_on && at <= now + STILL_ON_AFTER {
             return true;
         }
 
