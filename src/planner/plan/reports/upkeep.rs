@@ -22,7 +22,7 @@ const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
 const READ_INTERVAL: Duration = Duration::from_hours(24);
 /// … and this often while a change is expected, or after a failure.
 const SHORT_READ_INTERVAL: Duration = Duration::from_mins(10);
-/// Nothing is read for this long after a host is ready, so that its guests are started first.
+/// Nothing is read again for this long after a host is ready, so that its guests are started first.
 const READ_AFTER_READY: Duration = Duration::from_mins(2);
 
 /// The warnings about all hosts of the policy.
@@ -59,7 +59,10 @@ pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
 
 fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings: &HostSettings) {
     let record = ctx.ledger.host(host);
-    let is_settled = record.ready.is_some_and(|ready| ready + READ_AFTER_READY <= ctx.now);
+    // Until the first reading, the forecast must allow for upkeep in every night.
+    let is_unread = record.upkeep.health.zone.is_none();
+    let delay = if is_unread { Duration::ZERO } else { READ_AFTER_READY };
+    let is_settled = record.ready.is_some_and(|ready| ready + delay <= ctx.now);
     if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
         return;
     }
