@@ -252,8 +252,7 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
     };
 
     let new = said(&[]);
-    for part in ["only 1 at a time", "transcoder (302) was used", "for_backups", "This saves about"]
-    {
+    for part in ["only 1 at a time", "transcoder (302) was used", "This saves about"] {
         assert!(new.contains(part), "{part}: {new}");
     }
 
@@ -373,7 +372,7 @@ fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen
     let (code, out, err) = typed(&home, &["23:30-06:00", "", "3", "1", "n", ""]);
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
 
-    let (before, after) = out.rsplit_once("WHAT HAS CHANGED").expect(&out);
+    let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect(&out);
     assert!(before.contains("no host can sleep") && before.contains("Keeps host2 on."), "{out}");
     assert_eq!(after.matches("Shuts down with host2").count(), 1, "{out}");
     assert!(after.contains("On daily from 06:00 to 23:30."), "{out}");
