@@ -135,7 +135,14 @@ pub fn changes(ctx: &PlanContext<'_>, voters: &VoteOutlook, blocked: &[Blocked])
     let known = &ctx.ledger.backups.wakes;
     let mut entries = Vec::new();
     for host in ctx.policy.hosts().keys() {
-        let jobs = job_needs(ctx, voters, host);
+        let mut jobs = job_needs(ctx, voters, host);
+        // No server is found while the storages cannot be read, as when a standalone host is off.
+        if ctx.seen.storage_configs().is_none() {
+            for (job, users) in known.needs_of(host).into_iter().flatten() {
+                jobs.entry(job.clone()).or_default().extend(users.iter().cloned());
+            }
+        }
+
         if known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs) {
             entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs });
         }
