@@ -319,7 +319,7 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
 
     if review.lets_a_host_sleep() && !home.was_advised {
         remarks.push(
-            "At first, running hosts stay on for four hours, or up to 24 hours while a guest is in \
+            "At first, running hosts stay on for four hours, or for as long as a guest is in \
              use. spot may notify you of that."
                 .to_owned(),
         );
