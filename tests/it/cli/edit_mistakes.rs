@@ -283,7 +283,8 @@ fn a_host_that_is_on_for_its_vote_needs_no_wake_for_backups() {
     home.configure(|config| config.replace("mode: act", "mode: dry-run"));
     home.running = Some(service_of(&home));
 
-    let said = declined(&home, r"s/hosts: \[host2, host3\]/hosts: [host3]/", "");
+    let script = r"s/hosts: \[host2, host3\]/hosts: [host3]/; s/watts: 35/&, upkeep: false/";
+    let said = declined(&home, script, "");
     assert!(!said.contains("no schedule keeps host2 on"), "{said}");
 }
 

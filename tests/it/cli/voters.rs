@@ -65,7 +65,7 @@ backups:
   - { id: at-night, schedule: '23:00', storage: nas, vmid: '103' }
   - { id: at-noon, schedule: '12:00', storage: nas, vmid: '103' }
 ";
-    let home = Home::of(&world, POLICY);
+    let home = Home::of(&world, &POLICY.replace("tier: medium", "tier: medium, upkeep: false"));
 
     for command in [&["check", "--live"][..], &["doctor"]] {
         let (_, out, err) = home.spot(command);
