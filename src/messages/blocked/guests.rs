@@ -15,7 +15,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "needs_mismatch/startup",
-        "when {host} boots, PVE does not start guest {guest} in the order in which the guests need each other",
+        "on {host}, the start order of guest {guest} does not fit how the guests need each other",
         "on {host}: `{command}`",
     ),
     (
