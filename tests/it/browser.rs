@@ -666,6 +666,7 @@ fn a_guest_is_started_given_back_and_stopped() {
         browser.until("document.querySelector('[data-guest=\"203\"][data-run=stopped]')").await;
 
         browser.goto(&home.url("/history")).await;
+        browser.loads("games").await;
         let rows = "return [...document.querySelectorAll('#entries [data-kind]')]
             .filter((row) => row.innerText.includes('games')).map((row) => row.dataset.kind)";
         let rows = browser.script(rows).await;
@@ -696,7 +697,9 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.click("button.primary").await;
         skipped(1).await;
         let bars = "document.querySelector('#ahead svg[aria-label^=host3]').ariaLabel";
-        browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
+        browser
+            .until(&format!("{bars}.includes('on Tue 18:00') && !{bars}.includes('today')"))
+            .await;
 
         browser.open_dialog("#all-off", "When should host2 and host3 be off?").await;
         says("This books host2 and host3 to be off").await;

@@ -150,7 +150,10 @@ events:
 
         // The words of a bar leave out where an uncertain time ends.
         let published = scene.published();
-        let after_use = published.hours_after_use(&published.status.hosts[1]).expect("a film");
+        let Some(after_use) = published.hours_after_use(&published.status.hosts[1]) else {
+            scene.write("No end of the use is known.");
+            continue;
+        };
         let (bar_ends, _) = after_use.hours.next_sleep(published.status.at);
         let bar_ends = bar_ends.in_tz("Europe/Berlin").expect("a zone").strftime("%a %H:%M");
         scene.write(&format!("The first bar of host2 ends at {bar_ends}."));
