@@ -94,9 +94,15 @@ fn without_systemd(command: UnitCommand, program: &str) -> String {
     }
 }
 
-/// Quotes a path for a shell.
+/// Quotes a word for a person's shell. `shell_words` leaves `!` bare, so bash would search its
+/// history for the end of `spot@pve!spot`.
 pub fn quoted(path: &str) -> String {
-    shell_words::quote(path).into_owned()
+    let is_safe = |c: char| c.is_alphanumeric() || "/._-+:@,".contains(c);
+    if path.chars().all(is_safe) {
+        path.to_owned()
+    } else {
+        format!("'{}'", path.replace('\'', r"'\''"))
+    }
 }
 
 #[cfg(test)]
