@@ -522,6 +522,7 @@ quorum"
                 "policy office is removed",
                 "policy weekend is removed",
                 "guests with tag gpu: their rule is removed",
+                "spare votes 0 → default",
             ]
         );
 
