@@ -169,8 +169,8 @@ pub struct SearchResults {
 
 /// The journal is read in pages of this many entries.
 const ENTRIES_PER_PAGE: u32 = 1_000;
-/// One search stops after this many pages. The caller can go on from [`SearchResults::before`].
-const PAGES_PER_SEARCH: usize = 10;
+/// One search stops after this many entries. The caller can go on from [`SearchResults::before`].
+const ENTRIES_PER_SEARCH: usize = 10_000;
 
 /// Searches past entries, the newest first. An event has other words in the history than the entry
 /// with which it begins, so words are looked for in both.
@@ -178,7 +178,8 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
     let journal = open(journal)?;
 
     let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
-    for _ in 0..PAGES_PER_SEARCH {
+    let mut searched = 0;
+    while searched < ENTRIES_PER_SEARCH {
         let filter = HistoryFilter {
             host: criteria.host.clone(),
             with_departures: true,
@@ -190,6 +191,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
         let page = read(&journal, &filter)?;
         let is_last = page.len() < ENTRIES_PER_PAGE as usize;
         let page = if is_last { &page[..] } else { from_longest_pause(&page) };
+        searched += page.len();
 
         let entries: Vec<_> = page.iter().map(entry_view).collect();
         let rows = if criteria.words.is_empty() { Vec::new() } else { events(&entries) };
