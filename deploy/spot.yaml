@@ -139,7 +139,7 @@ clock: check
 # the service's user, `spot`), in the environment or in a credential, like the token's secret.
 # page:
 #   listen: "127.0.0.1:8010"
-#   password: { file: page-password }
+#   # password: { file: page-password }
 #   # url: https://spot.example.org   # where browsers reach it; for "Start anyway" at a closed door
 #   # Host names under which browsers open it. Addresses, names without a dot, and names that end in .local,
 #   # .lan, .home, .home.arpa, .internal or .localhost are always accepted; any other

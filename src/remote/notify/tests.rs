@@ -878,7 +878,7 @@ fn a_running_host_is_offered_one_hour_from_the_limit_of_its_guests_unless_it_sta
         for vmid in [200, 201] {
             let guest = json!({
                 "vmid": vmid, "kind": "vm", "host": "host3", "status": "running",
-                "in_use": { "over_at": null, "limit": at(1_800) }
+                "in_use": { "over_at": null, "awaited": true, "limit": at(1_800) }
             });
             status.guests.push(serde_json::from_value(guest).unwrap());
         }

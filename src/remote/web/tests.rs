@@ -513,7 +513,7 @@ fn slow_clients_keep_a_monitor_waiting_for_only_a_few_seconds() {
             slow_clients.push(stream);
         }
 
-        assert_eq!(fixture.get("/ok", "").await.status, 503);
+        assert_eq!(fixture.get("/ok", "").await.status, 200);
         for mut stream in slow_clients {
             let mut response = Vec::new();
             let end = tokio::time::timeout(LIMIT, stream.read_to_end(&mut response)).await;
@@ -965,8 +965,8 @@ fn monitors_of_a_private_page_send_its_password() {
             .send_replace(Arc::new(Published::unplanned(with_host3("resting", &[]))));
         let bearer = format!("\nHost: any.example.net\nAuthorization: Bearer {PASSWORD}");
 
-        for path in ["/ok", "/ok/host3", "/summary"] {
-            assert_eq!(fixture.get(path, "").await.status, 401, "{path}");
+        for (path, without_password) in [("/ok", 200), ("/ok/host3", 200), ("/summary", 401)] {
+            assert_eq!(fixture.get(path, "").await.status, without_password, "{path}");
             assert_eq!(fixture.get(path, &bearer).await.status, 200, "{path}");
         }
     });

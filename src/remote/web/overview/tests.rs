@@ -238,7 +238,7 @@ fn the_time_off_is_split_at_local_midnight_and_energy_needs_watts() {
 fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
     let overview = |change: &dyn Fn(&mut Status)| {
         let mut published = blank();
-        let until = json!({ "reasons": [{ "code": "window", "sentence": "w",
+        let until = json!({ "reasons": [{ "code": "window", "sentence": "w", "remedy": "",
             "until": "2026-11-23T17:00:00Z" }] });
         published.status.hosts = vec![
             host("host1", "awake", &json!({ "tier": "low" })),
