@@ -111,7 +111,7 @@ fn newest_events(journal: &Journal, filter: HistoryFilter) -> Result<Vec<EntryVi
 /// the entries of each event together.
 fn from_longest_pause(page: &[StoredEntry]) -> &[StoredEntry] {
     let pause_before = |index: &usize| page[*index].at.duration_since(page[index - 1].at);
-    &page[(1..page.len() / 2).max_by_key(pause_before).unwrap_or(0)..]
+    &page[(1..page.len() / 2).rev().max_by_key(pause_before).unwrap_or(0)..]
 }
 
 fn open(journal: &Path) -> Result<Journal, ServiceTrouble> {
