@@ -178,6 +178,7 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
         })
     };
     let on_tank = GuestConfiguration {
+        attached: ["tank".to_owned()].into(),
         storages: ["tank".to_owned()].into(),
         ..GuestConfiguration::default()
     };
@@ -207,7 +208,6 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
         ),
         ("no_device_server", device("10.0.0.20", QnetdIn::None)),
         ("no_device_server", device("elsewhere", QnetdIn::Undeclared)),
-        ("storage_unused", changed(machine_off(), |w| w.tank("nfs"))),
         (
             "storage_unused",
             changed(machine_off(), |w| {

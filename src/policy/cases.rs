@@ -46,7 +46,7 @@ hosts:
     idle: { below: 5%, for: 20m }
     ahead: 10m
     reserve: 2 GiB
-    inhibit: { backups: false, tasks: true, zfs: true }
+    inhibit: { backups: false, tasks: true, zfs: true, logins: true }
     watts: { off: 2, idle: 48.5, busy: 210 }
 guests:
   - match: { vmid: 101, name: "web-*", tag: a, pool: p, type: vm }

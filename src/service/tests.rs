@@ -839,7 +839,7 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
     assert_eq!(
         journaled,
         "policy 0123456789ab is in force (\"one to spare\" by Ada), of a branch whose history was \
-         rewritten; it changes: spare votes 0 → 1"
+         rewritten; it changes: spare votes default → 1"
     );
 
     let shown = &report.status().policy;

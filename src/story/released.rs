@@ -99,6 +99,10 @@ fn reopen(name: &str) -> (Status, Ledger) {
 
 /// The same, with the policy as this `commit`. Any other than that in the journal is a new policy.
 fn reopen_with_commit(name: &str, commit: &str) -> (Status, Ledger) {
+    run_on_journal(name, commit, Duration::from_secs(60))
+}
+
+fn run_on_journal(name: &str, commit: &str, lasts: Duration) -> (Status, Ledger) {
     let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals").join(name);
     let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
     let directory = tempfile::tempdir().unwrap();
@@ -117,7 +121,7 @@ fn reopen_with_commit(name: &str, commit: &str) -> (Status, Ledger) {
         here: Here::Outside,
         doors: BTreeMap::from([("chat".to_owned(), door)]),
         signals: BTreeMap::from([("builds".to_owned(), Some("1".to_owned().into()))]),
-        lasts: Duration::from_secs(60),
+        lasts,
         events: Vec::new(),
         truth: None,
     };
@@ -507,7 +511,8 @@ fn the_missed_sleeps_and_hook_times_of_version_0_11_0_are_kept() {
 
 #[test]
 fn what_version_0_12_0_left_in_force_is_in_force_again() {
-    let (status, ledger) = reopen("10-defaults");
+    // The load of guest 400 must be measured anew before it counts as use.
+    let (status, ledger) = run_on_journal("10-defaults", "policy.yaml", Duration::from_mins(20));
 
     let expected = [
         "host1 is awake: always_on",

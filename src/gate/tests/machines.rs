@@ -7,6 +7,7 @@ fn with_stopped_user() -> World {
     changed(machine_off(), |w| {
         let facts = GuestConfiguration {
             storages: ["tank".to_owned()].into(),
+            attached: ["tank".to_owned()].into(),
             ..GuestConfiguration::default()
         };
         w.answer(Question::Guest(Vmid(201)), Answer::Guest(facts.into()));
@@ -152,4 +153,9 @@ fn a_policy_may_ignore_the_tasks_of_a_machine() {
     let tasks = Answer::MachineTasks(vec!["verify".into()]);
     world.answer(Question::MachineTasks(host("filer")), tasks);
     assert_eq!(world.verdict(), "cleared");
+}
+
+#[test]
+fn a_mount_that_no_guest_uses_keeps_no_machine_on() {
+    assert_eq!(changed(machine_off(), |w| w.tank("nfs")).verdict(), "cleared");
 }

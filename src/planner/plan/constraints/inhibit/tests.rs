@@ -50,6 +50,16 @@ fn quiet() -> Observation {
     }
     *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
 
+    seen.storages.push(spot_model::ObservedStorage {
+        host: "host1".into(),
+        name: "media".into(),
+        kind: Some("nfs".into()),
+        shared: true,
+        content: spot_model::StorageContent::ANY,
+        available: true,
+        free_bytes: None,
+    });
+
     for vmid in [Vmid(101), Vmid(201)] {
         answer(
             &mut seen,
@@ -155,9 +165,9 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
         }],
         ..Replications::default()
     });
-    let enabled = StorageConfig::plain("nfs");
     let uses = spot_model::GuestConfiguration {
         storages: ["media".to_owned()].into(),
+        attached: ["media".to_owned()].into(),
         ..Default::default()
     };
 
@@ -223,15 +233,6 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
             }),
             Finished,
         ),
-        (
-            "",
-            SERVES,
-            with(&|seen| {
-                let storages = [("media".to_owned(), enabled.clone())].into();
-                answer(seen, Question::Storages, Answer::Storages(storages));
-            }),
-            Finished,
-        ),
         ("", BACKS_UP, with(&|seen| seen.tasks.push(task("host1", "vzdump", ""))), Finished),
         ("", BACKS_UP, with(&|seen| answer(seen, Question::BackupJobs, due(101, "pbs"))), Finished),
         ("", ", serves: [{ qnetd: true }]", quiet(), Finished),
@@ -268,7 +269,6 @@ fn every_inhibitor_has_its_own_code() {
         "ha",
         "maintenance",
         "serves_guests",
-        "storage_mounted",
         "serves_backups",
         "serves_backups",
         "serves_qnetd",
