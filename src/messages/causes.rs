@@ -29,7 +29,7 @@ pub const ROWS: &[Row] = &[
     ("remedy/backup_ends", "wait until the backup has finished", ""),
     (
         "remedy/mount",
-        "add {storage} as a storage in PVE instead of mounting it on {by}; its server then runs only while it is in use",
+        "add {storage} as a storage in PVE instead of mounting it on {by}. Its server then runs only while it is in use",
         "",
     ),
     ("remedy/user", "spot continues when guest {user} has stopped", ""),
@@ -74,7 +74,7 @@ pub const ROWS: &[Row] = &[
     ("remedy/bring_back", "run {commands} now, because guest {user} has a disk there. Then, ", ""),
     (
         "remedy/name_server",
-        "look up the server of {storage} under Datacenter → Storage; then list that storage under `serves` of its guest or host",
+        "look up the server of {storage} under Datacenter → Storage. Then list that storage under `serves` of its guest or host",
         "",
     ),
     ("remedy/up_server", " and [spot up {host}] for the job's storage", ""),

@@ -51,7 +51,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "votes_short/drain",
-        "the drain is not held up, but do not shut {host} down or reboot it: without {hosts} the cluster would have {remaining}, but it needs {needed}",
+        "the drain is not held up, but do not shut {host} down or reboot it. Without {hosts} the cluster would have {remaining}, but it needs {needed}",
         "wake another host first; `spot quorum` shows which hosts may be off together",
     ),
     (

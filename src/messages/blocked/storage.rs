@@ -15,7 +15,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "storage_lost/undone",
-        "storage {storage} became inactive on {on} just after spot had stopped {stopped}, and a running guest uses it. spot undoes that sleep. If the storage then returns, that host stays on with all its guests whenever the storage is in use",
+        "storage {storage} became inactive on {on} just after spot had stopped {stopped}. A running guest uses it, so spot undoes that sleep. If the storage then returns, that host and all its guests stay on while it is in use",
         "{fix}",
     ),
     (
@@ -41,6 +41,6 @@ pub(super) const ROWS: &[Row] = &[
     (
         "storage_mounted",
         "{host} serves {storage}, which {by} has mounted outside PVE's storages",
-        "add that share as a storage in PVE instead, which keeps its server on only while it is in use",
+        "add that share as a storage in PVE instead; its server then runs only while it is in use",
     ),
 ];
