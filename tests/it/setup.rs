@@ -55,7 +55,10 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["Stays on for games", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "shutdown");
     reply(&["start when somebody connects"], "");
-    reply(&["Shuts down with host3", "host3 at night", "Enter saves this as"], "");
+    reply(
+        &["Shuts down with host3", "wake host2 and host3 when needed", "Enter saves this as"],
+        "",
+    );
 
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["is disabled on NIC eno1 of host3", "check again"], "");

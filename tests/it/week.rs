@@ -5,7 +5,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_planner::ledger::OnKind;
+use spot_planner::ledger::upkeep::HostHealth;
+use spot_planner::ledger::{Entry, OnKind};
 use spot_planner::status::week::{HostWeek, OnTimes, Week, WeekPeriod, kind_name};
 use spot_planner::status::{Agenda, Published};
 use spot_policy::text::{PolicyFile, render};
@@ -48,8 +49,14 @@ fn play(story: &str) -> (Published, OnTimes) {
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
 
+    // The hosts have been read before, so the plan need not allow for upkeep in every night.
+    let mut home = story.home();
+    let health = HostHealth { zone: Some("UTC".into()), ..HostHealth::default() };
+    let read = |host: &str| Entry::HealthSeen { host: host.into(), health: health.clone() };
+    home.initial_entries.extend(["host2", "host3"].map(read));
+
     let reader = Rc::new(Reader::default());
-    drop(block_on_local(play::play(story.home(), &reader)));
+    drop(block_on_local(play::play(home, &reader)));
     (reader.last.take().expect("a turn"), reader.times.take())
 }
 

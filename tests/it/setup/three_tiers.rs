@@ -195,7 +195,13 @@ fn expectations() -> Vec<Value> {
             expect("00:00", "02:40", "off", json!(["host3"]));
         }
 
-        expect("03:00", "03:45", "backed_up", json!([301]));
+        // host3 is backed up in the first night, and in the night after its use.
+        if matches!(day, "Mon" | "Thu") {
+            expect("03:00", "03:45", "backed_up", json!([301]));
+        } else {
+            expect("02:40", "03:45", "off", json!(["host3"]));
+        }
+
         if day == "Wed" {
             expect("03:45", "18:59", "off", json!(["host3"]));
             expect("19:05", "21:00", "running", json!({ "301": "host3" }));
