@@ -24,7 +24,6 @@ fn read(yaml: &str) -> Result<Config, Vec<String>> {
     write(folder.path(), "credentials/policies-key", "a key\n", 0o600);
     write(folder.path(), "ci-token", "a token\n", 0o600);
     write(folder.path(), "pbs-token", "a token\n", 0o600);
-    write(folder.path(), "page-password", "a long password\n", 0o600);
     write(folder.path(), "bmc-password", "a password\n", 0o600);
     write(folder.path(), "door-llm", "0123456789abcdef\n", 0o600);
     write(folder.path(), "credentials/door-render", "fedcba9876543210\n", 0o600);
