@@ -14,7 +14,7 @@ impl LinkKey {
     pub fn random() -> LinkKey {
         let mut bytes = [0; KEY_BYTES];
         SystemRandom::new().fill(&mut bytes).expect("the system has random numbers");
-        LinkKey(Secret::new(hex::encode(&bytes)))
+        LinkKey(Secret::new(hex::encode(bytes)))
     }
 
     /// The key as a visitor gave it.

@@ -30,7 +30,8 @@ pub(super) async fn look_up_servers(
         let mut open = lookups(&seen, &ledger, &StorageServers::find(policy, &seen, &ledger));
         open.retain(|lookup| !seen.answers.contains_key(lookup));
         if !open.is_empty() {
-            seen = backend.observe_once(&Vec::from_iter(open), ANSWER_TIMEOUT).await;
+            let questions: Vec<_> = open.into_iter().collect();
+            seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         }
     }
     seen

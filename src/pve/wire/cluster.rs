@@ -612,7 +612,7 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
 
     let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
-        let mut servers = Vec::from_iter(storage_server(entry.server, entry.portal));
+        let mut servers: Vec<_> = storage_server(entry.server, entry.portal).into_iter().collect();
         if entry.kind.as_deref().is_some_and(|kind| !BUILT_IN_STORAGES.contains(&kind)) {
             for address in entry.others.values().filter_map(address_in) {
                 if !servers.contains(&address) {
