@@ -3,6 +3,7 @@
 //! from them.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
@@ -17,6 +18,9 @@ use crate::ledger::backup_wakes::JobNeeds;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 use crate::reasons::{Reason, ReasonSource};
+
+/// The load of a backup makes its guests look busy for a while. A longer wait is real use.
+const WAIT_IS_USE_AFTER: Duration = Duration::from_hours(1);
 
 /// One reason why a run of a job is missed while a host is off.
 pub(super) enum BackupNeed<'a> {
@@ -180,8 +184,12 @@ fn is_in_use(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> boo
             )
     };
 
+    let wait = ctx.ledger.uses.postponed.get(host);
+    let has_long_wait = wait.is_some_and(|wait| wait.due + WAIT_IS_USE_AFTER <= ctx.now);
+
     record.member
-        && (ctx.reasons(host).iter().any(is_use)
+        && (has_long_wait
+            || ctx.reasons(host).iter().any(is_use)
             || blocked.iter().any(is_kept_on)
             || record.hold.is_some()
             || record.login_since.is_some()
