@@ -13,7 +13,7 @@ pub type JobNeeds = BTreeMap<String, BTreeSet<HostName>>;
 #[serde(default)]
 pub struct BackupWakes {
     needs: BTreeMap<HostName, JobNeeds>,
-    /// The jobs that have begun on each host since it was last in use, and have not failed.
+    /// The jobs that have begun on each host since it was last in use, and get no retry.
     up_to_date: BTreeMap<HostName, BTreeSet<String>>,
 }
 

@@ -206,8 +206,17 @@ impl Backups {
     /// A backup has ended, and `how` is its exit status or the reason why that is unknown.
     pub(super) fn ended(&mut self, upid: &str, how: &str) {
         let Some(backup) = self.running.remove(upid) else { return };
-        if !is_success(how) {
-            for (job, _) in self.runs_of(&backup) {
+        if is_success(how) {
+            return;
+        }
+
+        // A failed run gets one more wake. A job that keeps failing needs its owner.
+        for (job, _) in self.runs_of(&backup) {
+            let has_failed_before = self
+                .results
+                .get(&job)
+                .is_some_and(|result| result.losses().any(|loss| loss.host == backup.host));
+            if !has_failed_before {
                 self.wakes.outdate_job(&job, Some(&backup.host));
             }
         }
