@@ -274,6 +274,11 @@ impl ControlServer {
                 return self.stream_events(&mut read, &mut write).await;
             }
 
+            // The user has been told that this command failed, as when the service was stopped.
+            if matches!(request.what, ClientMessage::Command(_)) && has_gone(&write).await {
+                return;
+            }
+
             let reply = self.answer(request.what, &by, request.confirmed).await;
             if send_message(&mut write, reply).await.is_err() {
                 return;
@@ -579,4 +584,11 @@ fn peer_user(stream: &UnixStream) -> String {
         Ok(Some(user)) => user.name,
         Ok(None) | Err(_) => format!("user {uid}"),
     }
+}
+
+/// Whether the peer can no longer read an answer. One that has only stopped writing still can.
+async fn has_gone(peer: &OwnedWriteHalf) -> bool {
+    // An empty write sends nothing, but fails like any other.
+    let probe = peer.writable().await.and_then(|()| peer.try_write(&[]));
+    probe.is_err_and(|why| why.kind() == io::ErrorKind::BrokenPipe)
 }

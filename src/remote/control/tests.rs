@@ -110,6 +110,30 @@ async fn a_command_reaches_the_service_with_its_user() {
 }
 
 #[tokio::test]
+async fn a_command_whose_client_has_gone_is_dropped() {
+    let mut fixture = fixture();
+    let freeze = |host: &str| Command::Freeze { host: host.into() };
+    let line = |host: &str| {
+        let what = ClientMessage::Command(freeze(host));
+        let envelope = ClientEnvelope { v: VERSION.to_owned(), what, confirmed: CONFIRMED };
+        serde_json::to_string(&envelope).unwrap() + "\n"
+    };
+    let send = |host: &str| {
+        let mut stream = std::os::unix::net::UnixStream::connect(&fixture.path).unwrap();
+        std::io::Write::write_all(&mut stream, line(host).as_bytes()).unwrap();
+        stream
+    };
+
+    // The server runs only once this test waits, as if the service had been stopped until then.
+    drop(send("host2"));
+    let waiting = send("host3");
+    waiting.shutdown(std::net::Shutdown::Write).unwrap();
+
+    assert_eq!(fixture.submissions.recv().await.unwrap().command, freeze("host3"));
+    assert!(fixture.submissions.try_recv().is_err());
+}
+
+#[tokio::test]
 async fn the_socket_is_accessible_to_owner_and_group() {
     let fixture = fixture();
     let mode = std::fs::metadata(&fixture.path).unwrap().permissions().mode();
