@@ -45,26 +45,18 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
         storage.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let address = if server.contains(':') { format!("[{server}]") } else { server.to_owned() };
 
-    let (machine_keys, rule) = match kind.as_str() {
-        "pbs" => (
-            format!(
-                "pbs: \"https://{address}:{port}\", pins: [\"FINGERPRINT\"], token: {{ id: \
-                 \"spot@pbs!spot\", credential: {name} }}"
-            ),
-            format!(
-                "\n    policies:\n      - {{ name: {name}, hosts: [{name}], for_backups: {{ storage: {storage} }} }}"
-            ),
+    let machine_keys = match kind.as_str() {
+        "pbs" => format!(
+            "pbs: \"https://{address}:{port}\", pins: [\"FINGERPRINT\"], token: {{ id: \
+             \"spot@pbs!spot\", credential: {name} }}"
         ),
-        _ => (
-            format!(
-                "tcp: \"{address}:{port}\", off: {{ run: [/usr/bin/ssh, root@{server}, poweroff] }}"
-            ),
-            String::new(),
+        _ => format!(
+            "tcp: \"{address}:{port}\", off: {{ run: [/usr/bin/ssh, root@{server}, poweroff] }}"
         ),
     };
 
     let config = format!("    machines:\n      {name}: {{ {machine_keys} }}");
-    let policy = format!("    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\" }}{rule}");
+    let policy = format!("    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\" }}");
     let storages = list(storages.iter().map(|(name, _)| name));
     Some((
         format!("{server} serves {storages}, and could be off while no host needs that storage"),
