@@ -375,9 +375,8 @@ fn exposed_guests(
     home.immobile.values().filter(is_exposed).map(|forecast| home.label(forecast.guest)).collect()
 }
 
-/// Whether the service keeps the host on beyond its window while this guest is in use. The proposal
-/// sees to that with `in_use`. That does not work for a guest that its owner starts, because such a
-/// guest may be in use without any load.
+/// Whether the service keeps the host on beyond its window while this guest is in use. That does
+/// not work for a guest that its owner starts, because such a guest may be in use without any load.
 fn is_waited_for(home: &Home, vmid: Vmid) -> bool {
     home.uses[&vmid].runs == RunPattern::WithItsHost
         && !home.rule(vmid).is_some_and(GuestRule::ignores_load)
@@ -405,7 +404,7 @@ fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
 /// The half hours in which backups of a host's guests begin.
 struct BackupRuns {
     all: HalfHours,
-    /// The runs of jobs that write to no storage. `for_backups` cannot wait for those.
+    /// The runs of jobs that write to no storage. `upkeep` wakes no host for those.
     need_window: HalfHours,
 }
 

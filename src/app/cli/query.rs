@@ -279,7 +279,6 @@ impl OfflineState {
                 in_use: None,
                 needs: Vec::new(),
                 started_on_request: false,
-                is_backup_server: false,
                 needed_by: Vec::new(),
             })
         };

@@ -61,9 +61,6 @@ pub struct GuestView {
     /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
-    /// It serves a PBS storage, which implies `in_use: wait`. Only notifications use this.
-    #[serde(skip)]
-    pub is_backup_server: bool,
     /// The guests that it needs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<Vmid>,
@@ -336,9 +333,7 @@ fn with_needs(
     let servers = StorageServers::find(Some(policy), seen, ledger);
     let dependencies = Dependencies::with(policy, seen, ledger, &servers);
 
-    let backup_guests = servers.backup_guests(seen);
     for guest in &mut guests {
-        guest.is_backup_server |= backup_guests.contains(&guest.vmid);
         guest.needs = dependencies.needs_of(guest.vmid).collect();
         guest.needed_by = dependencies
             .users_of(guest.vmid)
@@ -413,7 +408,6 @@ impl GuestView {
             rule: rule.map(GuestRuleView::from),
             rule_advice,
             needs: Vec::new(),
-            is_backup_server: false,
             needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),
         }

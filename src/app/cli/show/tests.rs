@@ -33,7 +33,6 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         in_use: None,
         needs: Vec::new(),
         started_on_request: false,
-        is_backup_server: false,
         needed_by: Vec::new(),
     }
 }
