@@ -78,7 +78,7 @@ cases:
     never_says: [music]
     real_uses: [{ guest: 200, cpu: 30%, network: 80 kB/s }]
 
-  - name: a stream after quiet hours
+  - name: a stream that lasts a whole day
     story:
       policy: { policies: [{ name: hours, hosts: [host2], run: [{ from: "19:00", to: "23:00" }] }] }
       begins: Mon 18:45
@@ -86,9 +86,8 @@ cases:
         - { at: "Mon 19:10", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
         - { at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 900 kB/s } }
     warning: stays_on_daily
-    says: [nothing needs changing]
-    # A threshold above this load would cut off every later film.
-    pastes: 0
+    # After a whole day, this load cannot be told from noise. So the rule says what it would miss.
+    says: [nothing needs changing, "in_use: { sent: 1350 kB/s }", but not for a stream]
 
   - name: a cron job
     story:
