@@ -12,7 +12,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   guests: [{ match: { any: true }, otherwise: shutdown }]
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
-begins: Mon 18:00
+begins: Mon 19:30
 events: [{ at: "Tue 09:00", service_down: 1m }]
 ends: Tue 23:30
 expect:
