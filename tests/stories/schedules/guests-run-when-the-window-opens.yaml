@@ -12,7 +12,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
     - { match: { vmid: [100] }, pinned: true }
-    - { match: { any: true }, prefer: [host2, host1], restart: true }
+    - { match: { any: true }, prefer: [host2, host1], restart: true, in_use: ignore }
   policies:
     - { name: office, hosts: [host2], run: [{ from: "0 8 * * Mon-Fri", for: 10h }] }
 begins: Mon 07:30
