@@ -138,26 +138,28 @@ impl BlockCode {
             SignalAsleep => remark(Service, MINOR_BLOCK_LASTS),
 
             // Blocks that matter only if they last.
-            Unproven => warning(Holds, WASTES_POWER_FOR).until(CardWorks).with(&[KeepsOn]),
+            Unproven => warning(Holds, WASTES_POWER_FOR).until(CardWorks).with(&[KeepsOn, Use]),
             BackupRunning | ServesBackups => MINOR.with(&[KeepsOn, AwaitsTask, ExcusesSleep]),
             ReplicationRunning | TaskRunning => MINOR.with(&[KeepsOn, AwaitsTask]),
             BackupSoon => MINOR.with(&[KeepsOn, IntendedWait, ExcusesSleep]),
-            BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, IntendedWait]),
+            BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, Use, IntendedWait]),
             Ceph => MINOR.with(&[KeepsOn, ExcusesSleep]),
             Ha | Unread => MINOR.with(&[KeepsOn]),
             Door | Evidence | FrozenUnknown | GuestCannotCome | GuestLocked | KnockUnread
             | Maintenance | NoOff | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost
             | Unwatched | WayUnknown => MINOR,
             GuestInUse => MINOR.with(&[IntendedWait]),
-            GuestNeeded => MINOR.with(&[KeepsOn, Need, Lasting, IntendedWait]),
-            GuestStays | StorageMounted => MINOR.with(&[KeepsOn, Lasting]),
+            GuestNeeded => MINOR.with(&[KeepsOn, Use, Need, Lasting, IntendedWait]),
+            GuestStays => MINOR.with(&[KeepsOn, Use, Lasting]),
+            StorageMounted => MINOR.with(&[KeepsOn, Lasting]),
             NeverTogether => MINOR.with(&[Limit]),
             NoMac => MINOR.with(&[Lasting]),
             OffOnBattery | StartsADay => MINOR.with(&[IntendedOff]),
             RestInVain => MINOR.with(&[KeepsOn, Retried]),
-            ServesQnetd | SpotStay => MINOR.with(&[KeepsOn, Lasting, IntendedOn]),
+            ServesQnetd => MINOR.with(&[KeepsOn, Lasting, IntendedOn]),
+            SpotStay => MINOR.with(&[KeepsOn, Use, Lasting, IntendedOn]),
             StillNeeded => MINOR.with(&[Need]),
-            VotesShort => MINOR.with(&[KeepsOn, Lasting, IntendedWait, ExcusesSleep]),
+            VotesShort => MINOR.with(&[KeepsOn, Use, Lasting, IntendedWait, ExcusesSleep]),
 
             // These end by themselves or are intended. `HostMissing` is sent as `HostLost`.
             Busy => SILENT.with(&[KeepsOn]),
@@ -230,6 +232,11 @@ impl BlockCode {
 
     pub fn is_limit(&self) -> bool {
         self.has(Flag::Limit)
+    }
+
+    /// Whether it names a backup that a host misses by being off. Nothing waits for it.
+    pub fn is_missed_backup(&self) -> bool {
+        matches!(self, BlockCode::BackupMissed | BlockCode::BackupHeldOff)
     }
 
     pub fn is_need(&self) -> bool {
@@ -391,6 +398,8 @@ pub enum Proof {
 pub enum Flag {
     /// It keeps a host on, which costs its owner money.
     KeepsOn,
+    /// The guests of its host may change while it lasts, so they need another backup.
+    Use,
     /// It concerns the whole cluster; hosts have no blocks of their own then.
     BlocksAll,
     /// No host at all can be powered off, whichever one it names.

@@ -328,16 +328,14 @@ impl<S: Backend> Service<S> {
         };
 
         let StateAfterCommand { ledger, previous_turn, plan, published } = forecast;
-        let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
             let mut effect =
                 CommandPreview::of(policy, seen, &ledger, now, (&previous_turn, &plan), host);
-            effect.needed.retain(|sentence| !missed.iter().any(|backup| backup == sentence));
             effect.reading_card = awaited_card_report(&submission.command, seen).is_some();
             effect
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
-        sentences.extend(missed);
+        sentences.extend(missed_backups(&plan, &submission.command));
 
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
@@ -453,7 +451,7 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
     plan.blocked
         .iter()
         .filter(|block| {
-            matches!(block.code, BlockCode::BackupMissed | BlockCode::BackupHeldOff)
+            block.code.is_missed_backup()
                 && block.host.as_ref().is_some_and(|host| hosts.contains(host))
         })
         .map(|block| block.sentence.as_str().into())

@@ -85,6 +85,6 @@ fn forecast(published: &Published, host: &HostView, end: Timestamp) -> Option<Ex
         at: off.earliest,
         // A spike of load can delay any power-off by a few minutes.
         is_certain: off.latest <= off.earliest + USE_KNOWN_WITHIN,
-        delayed_by: delayed_by.map(str::to_owned),
+        delayed_by: delayed_by.map(|period| period.sentence.clone()),
     })
 }

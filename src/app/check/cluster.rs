@@ -180,7 +180,7 @@ impl ClusterComparison {
             self.stuck.push(StuckGuest {
                 guest: found,
                 why: format!("it {why}"),
-                then: consequence,
+                then: format!("it {consequence}"),
             });
         }
     }

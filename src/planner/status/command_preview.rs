@@ -196,7 +196,9 @@ impl CommandPreview {
                     reasons.push(format!("{host} cannot turn off now: {}", reason.sentence));
                 }
             }
-            let blocks = plan.blocked.iter().filter(|block| block.host.as_ref() == Some(host));
+            let blocks = plan.blocked.iter().filter(|block| {
+                block.host.as_ref() == Some(host) && !block.code.is_missed_backup()
+            });
             needed.extend(reasons.iter().cloned());
             needed.extend(blocks.map(|block| block.sentence.clone()));
         }

@@ -180,7 +180,7 @@ pub struct ImmobileGuestView {
     pub host: HostName,
     /// `has a PCI device (hostpci0)`
     pub why: String,
-    /// `it will be shut down when host3 turns off`
+    /// `will be shut down when host3 turns off`
     pub then: String,
     /// Both in one sentence.
     pub sentence: String,

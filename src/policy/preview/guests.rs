@@ -69,8 +69,8 @@ fn is_one_guest(matches: &Match) -> bool {
 
 /// Like [`guests_matching`], but in the singular for one VMID.
 fn subject(matches: &Match) -> String {
-    let plural = guests_matching(matches);
-    if is_one_guest(matches) { plural.replacen("s ", " ", 1) } else { plural }
+    let plural = if is_one_guest(matches) { "" } else { "s" };
+    label_of(matches, plural)
 }
 
 /// Splits each list of VMIDs into the parts that share a rule in `others`. So a guest that joins or
@@ -124,6 +124,11 @@ fn swaps_overlapping_rules(places: &[(usize, &Match)]) -> bool {
 
 /// `guests with tag gpu`
 pub fn guests_matching(matches: &Match) -> String {
+    label_of(matches, "s")
+}
+
+/// `ending` is that of the noun.
+fn label_of(matches: &Match, ending: &str) -> String {
     let Match { any, vmids, tag, name, pool, kind } = matches;
     let has_no_other_key = *matches == Match { any: *any, ..Match::default() };
     if *any && has_no_other_key {
@@ -131,9 +136,9 @@ pub fn guests_matching(matches: &Match) -> String {
     }
 
     let mut label = match kind {
-        Some(GuestKind::Vm) => "VMs".to_owned(),
-        Some(GuestKind::Ct) => "containers".to_owned(),
-        None => "guests".to_owned(),
+        Some(GuestKind::Vm) => format!("VM{ending}"),
+        Some(GuestKind::Ct) => format!("container{ending}"),
+        None => format!("guest{ending}"),
     };
     if let Some(vmids) = vmids {
         let _ = write!(label, " {}", list(vmids));

@@ -6,11 +6,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::ReasonCode;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::OnKind;
 use spot_planner::status::Published;
-use spot_planner::status::week::{DAYS, HostHours, Outlook, forecast_end, time_words};
+use spot_planner::status::week::{DAYS, HostHours, Outlook, WeekPeriod, forecast_end, time_words};
 
 /// A request that adds no more than this to a host's time on counts as adding nothing. That happens
 /// when a user repeats `--for 2h` to get two more hours.
@@ -97,8 +96,8 @@ impl<'a> CommandForecast<'a> {
             if is_on_anyway { WithoutRequest::OnAnyway } else { WithoutRequest::OffSooner };
         if self.outlook.end() <= off.earliest {
             let cause = hours.cause_of_staying(until)?;
-            let is_own = self.is_own_request(host, cause, earlier_end);
-            let why = if is_own { EARLIER_REQUEST } else { cause };
+            let is_own = is_own_request(cause, earlier_end);
+            let why = if is_own { EARLIER_REQUEST } else { &cause.sentence };
             let end = if is_on_anyway {
                 format!(" for the next {DAYS} days ({why})")
             } else {
@@ -108,27 +107,16 @@ impl<'a> CommandForecast<'a> {
         }
 
         let cause = hours.cause_of_end(until, off.earliest)?;
-        let is_own = self.is_own_request(host, cause, earlier_end);
+        let is_own = is_own_request(cause, earlier_end);
         let time = time_words(off.earliest, off.is_certain());
         if is_on_anyway && is_own {
             let without_request = WithoutRequest::OnAsAskedEarlier;
             return Some(TimeOn { end: format!(" until {time}"), without_request });
         }
 
-        let why = if is_own { EARLIER_REQUEST } else { cause };
+        let why = if is_own { EARLIER_REQUEST } else { &cause.sentence };
         let stays = if is_on_anyway { "" } else { ", and stays on" };
         Some(TimeOn { end: format!("{stays} until {time} ({why})"), without_request })
-    }
-
-    /// Whether `cause` is the user's own request that ends at `earlier_end`. The forecast is the
-    /// same for everybody, so it has that request under the user's name.
-    fn is_own_request(&self, host: &HostName, cause: &str, earlier_end: Option<Timestamp>) -> bool {
-        let views = self.after.status.hosts.iter().filter(|view| view.name == *host);
-        views.flat_map(|view| &view.reasons).any(|reason| {
-            reason.code == ReasonCode::LeaseAwake
-                && reason.sentence == cause
-                && earlier_end.is_some_and(|end| reason.until == Some(end))
-        })
     }
 
     /// When `host` would have gone off without a request that ends at `until`, if that request
@@ -200,6 +188,12 @@ impl<'a> CommandForecast<'a> {
     fn now(&self) -> Timestamp {
         self.after.status.at
     }
+}
+
+/// Whether the user's own requests, which end at `earlier_end`, account for `period`. The forecast
+/// is the same for everybody, so it has them under the user's name.
+fn is_own_request(period: &WeekPeriod, earlier_end: Option<Timestamp>) -> bool {
+    period.kind == OnKind::Person && earlier_end.is_some_and(|end| period.until <= end)
 }
 
 /// Whether a request from `now` `until` then adds nothing for a host that is on until `end` anyway.

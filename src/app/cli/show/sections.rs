@@ -152,8 +152,6 @@ pub fn forecasts(
             });
 
         let ImmobileGuestView { then, why, .. } = forecast;
-        // The guest's name stands in front of it.
-        let then = then.strip_prefix("it ").unwrap_or(then);
         let words = if is_intended { then.to_owned() } else { format!("{then}. It {why}") };
         vec![format!("  {}", console.guest(forecast.guest)), console.localised(&escaped(&words))]
     };

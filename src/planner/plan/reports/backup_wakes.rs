@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode};
+use spot_messages::ReasonCode;
+use spot_messages::problems::Flag;
 use spot_model::{BackupJob, HostName, Vmid};
 
 use super::backup_hosts::{servers_of, sleeps_with_host, sleeps_with_storage};
@@ -167,22 +168,8 @@ fn is_in_use(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> boo
         );
         !is_wait && !reason.is_for_backups_or_upkeep() && reason.code != ReasonCode::Ahead
     };
-    let is_kept_on = |block: &Blocked| {
-        use BlockCode::{
-            BusyWhile, GuestNeeded, GuestStays, ServesGuests, SpotStay, Unproven, VotesShort,
-        };
-        block.host.as_ref() == Some(host)
-            && matches!(
-                block.code,
-                BusyWhile
-                    | GuestNeeded
-                    | GuestStays
-                    | ServesGuests
-                    | SpotStay
-                    | Unproven
-                    | VotesShort
-            )
-    };
+    let is_kept_on =
+        |block: &Blocked| block.host.as_ref() == Some(host) && block.code.has(Flag::Use);
 
     let wait = ctx.ledger.uses.postponed.get(host);
     let has_long_wait = wait.is_some_and(|wait| wait.due + WAIT_IS_USE_AFTER <= ctx.now);

@@ -36,7 +36,7 @@ pub struct ImmobileGuest {
     pub kind: GuestKind,
     pub host: HostName,
     pub why: NotMoved,
-    /// What happens to it, with the host's name.
+    /// What happens to it, without a subject: `stays on host2`.
     pub consequence: String,
     /// Whether it will not run while its host sleeps, even if other guests delay that.
     pub stops: bool,
@@ -49,7 +49,7 @@ pub struct ImmobileGuest {
 impl ImmobileGuest {
     /// `vm 201 has a PCI device (hostpci0): it will be shut down when host3 turns off`.
     pub fn sentence(&self) -> String {
-        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.consequence)
+        format!("{} {} {}: it {}", self.kind, self.guest, self.why, self.consequence)
     }
 }
 
@@ -84,16 +84,16 @@ impl Fate {
         }
     }
 
-    fn sentence(self, host: &HostName) -> String {
+    fn words(self, host: &HostName) -> String {
         match self {
-            Fate::StaysInPlace => format!("it stays on {host}"),
-            Fate::Hibernated => format!("it will be hibernated when {host} turns off"),
-            Fate::ShutDown => format!("it will be shut down when {host} turns off"),
-            Fate::Unknown => "what happens to it is not known yet".to_owned(),
+            Fate::StaysInPlace => format!("stays on {host}"),
+            Fate::Hibernated => format!("will be hibernated when {host} turns off"),
+            Fate::ShutDown => format!("will be shut down when {host} turns off"),
+            Fate::Unknown => format!("may be stopped when {host} turns off; that is not known yet"),
             Fate::KeptRunningByHa => {
-                format!("it keeps {host} on while it runs, because the HA manager would restart it")
+                format!("keeps {host} on while it runs, because the HA manager would restart it")
             }
-            Fate::KeepsHostOn => format!("it keeps {host} on while it runs"),
+            Fate::KeepsHostOn => format!("keeps {host} on while it runs"),
         }
     }
 }
@@ -126,8 +126,8 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
     let remedy =
         if host_sleeps && need.is_none() { missing_rule_remedy(ctx.policy, guest) } else { None };
     let consequence = match need {
-        Some(need) if stops => format!("it keeps {host} on while it {}", need.sentence),
-        Some(_) | None => fate.sentence(&host),
+        Some(need) if stops => format!("keeps {host} on while it {}", need.sentence),
+        Some(_) | None => fate.words(&host),
     };
 
     Some(ImmobileGuest {

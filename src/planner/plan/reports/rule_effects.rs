@@ -33,7 +33,7 @@ pub fn keeps_host_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Effect> 
     let name = label(guest);
     if forecast.stops {
         let need = lasting_need(&ctx.cached_only(), guest, &only_always_on)?;
-        let sentence = format!("{name} cannot move, and {}", forecast.consequence);
+        let sentence = format!("{name} cannot move, and it {}", forecast.consequence);
         return Some((sentence, need.remedy.into()));
     }
 

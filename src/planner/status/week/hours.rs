@@ -67,35 +67,27 @@ impl HostHours {
 
     /// What keeps the host on from `from` until its power-off at `until`: the reason that ends last.
     /// The notice after a reason explains less than that reason.
-    pub fn cause_of_end(&self, from: Timestamp, until: Timestamp) -> Option<&str> {
-        self.periods
-            .iter()
-            .filter(|period| from <= period.until && period.from < until)
-            .max_by_key(|period| {
-                (from < period.until && period.kind != OnKind::Switching, period.from)
-            })
-            .map(|period| period.sentence.as_str())
+    pub fn cause_of_end(&self, from: Timestamp, until: Timestamp) -> Option<&WeekPeriod> {
+        self.periods.iter().filter(|period| from <= period.until && period.from < until).max_by_key(
+            |period| (from < period.until && period.kind != OnKind::Switching, period.from),
+        )
     }
 
     /// Why a host never goes off after `from`: what keeps it on outside its windows and requests.
-    pub fn cause_of_staying(&self, from: Timestamp) -> Option<&str> {
-        self.periods
-            .iter()
-            .filter(|period| from < period.until)
-            .max_by_key(|period| {
-                let rank = match period.kind {
-                    OnKind::Switching => 0,
-                    OnKind::Schedule => 1,
-                    OnKind::Person | OnKind::InUse => 2,
-                    OnKind::AlwaysOn
-                    | OnKind::Guests
-                    | OnKind::Vote
-                    | OnKind::Blocked
-                    | OnKind::LeftAlone => 3,
-                };
-                (rank, period.from)
-            })
-            .map(|period| period.sentence.as_str())
+    pub fn cause_of_staying(&self, from: Timestamp) -> Option<&WeekPeriod> {
+        self.periods.iter().filter(|period| from < period.until).max_by_key(|period| {
+            let rank = match period.kind {
+                OnKind::Switching => 0,
+                OnKind::Schedule => 1,
+                OnKind::Person | OnKind::InUse => 2,
+                OnKind::AlwaysOn
+                | OnKind::Guests
+                | OnKind::Vote
+                | OnKind::Blocked
+                | OnKind::LeftAlone => 3,
+            };
+            (rank, period.from)
+        })
     }
 
     /// When the host is next switched, and whether it is on afterwards; `None` if that is

@@ -223,11 +223,9 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     };
     let (mut skipped, blocks): (Vec<&BlockView>, Vec<&BlockView>) =
         plan.holds.iter().filter(is_relevant).partition(|block| is_skipped_backup(block));
-    // Only a backup that this action costs belongs here, and the reply may have named it already.
-    skipped.retain(|backup| {
-        let is_new = !ctx.status().holds.contains(backup);
-        is_new && is_for_now && !sentences.iter().any(|said| *said == backup.sentence)
-    });
+    // Only a backup that this action costs belongs here. The reply to `down` names those of its host.
+    let is_down = matches!(action, Action::Host(HostAction::Down, _));
+    skipped.retain(|backup| is_for_now && !is_down && !ctx.status().holds.contains(backup));
 
     // Blocked actions are listed below with their remedies.
     let stays_on = reasons_to_stay_on(preview);
