@@ -10,8 +10,6 @@ use jiff::civil::{Date, DateTime};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Timestamp, ToSpan};
 
-const WEEKDAYS: [&str; 7] =
-    ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 /// A run is looked for this far ahead, which includes the next 29 February.
 const DAYS_AHEAD: usize = 8 * 366;
 
@@ -166,11 +164,7 @@ pub fn parse_weekdays(text: &str) -> Option<BTreeSet<i16>> {
 }
 
 fn weekday(name: &str) -> Option<i16> {
-    WEEKDAYS
-        .iter()
-        .zip(0..)
-        .find(|(day, _)| name.len() >= 3 && day.starts_with(name))
-        .map(|(_, number)| number)
+    spot_yaml::times::weekday(name).map(|day| day.to_monday_zero_offset().into())
 }
 
 /// `*`, `8`, `8..17,22`, `0/15` or `*/2`.
