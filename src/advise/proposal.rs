@@ -164,9 +164,7 @@ fn add_windows(
         entry.inherit_comments(old);
     }
 
-    // Windows stand before the policies for backups, so that a later advice keeps the order.
-    let backups = draft.policies.iter().position(|policy| policy.keys.contains_key("for_backups"));
-    draft.policies.insert(backups.unwrap_or(draft.policies.len()), entry.clone());
+    draft.policies.push(entry.clone());
 }
 
 fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {

@@ -29,11 +29,6 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("policy/windows", "{host} is on for the regular use of its guests, {hours} h a week.", ""),
-    (
-        "policy/backups",
-        "These hosts are woken for PVE's backups, which would otherwise fail or skip their guests.",
-        "",
-    ),
     ("host/always_on", "{host} is always on.", ""),
     (
         "host/no_mac",
