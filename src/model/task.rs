@@ -86,11 +86,9 @@ impl ObservedTask {
     /// Whether it runs on `host`, or is the console of a guest there. PVE runs a console on the host
     /// whose web interface is open.
     pub fn concerns(&self, host: &HostName, seen: &Observation) -> bool {
-        let guest = self.guest.filter(|_| self.kind == TaskKind::Console);
-        self.host == *host
-            || guest
-                .and_then(|vmid| seen.guests.get(&vmid))
-                .is_some_and(|guest| guest.host == *host)
+        let guest = self.guest.and_then(|vmid| seen.guests.get(&vmid));
+        let is_guest_there = guest.is_some_and(|guest| guest.host == *host);
+        self.host == *host || (self.kind == TaskKind::Console && is_guest_there)
     }
 
     pub fn running(&self) -> bool {

@@ -24,8 +24,8 @@ pub fn with_tip(mut error: clap::Error, typed: &[OsString]) -> clap::Error {
     let Some(line) = TypedLine::read(typed) else { return error };
     let corrected = times::correct(&line, &[]).map(|correction| correction.command);
     // clap proposes to write `--` before such a value, which ends the options instead.
-    let joined =
-        line.option_with_dashed_value.filter(|_| error.kind() == ErrorKind::UnknownArgument);
+    let is_unknown_option = error.kind() == ErrorKind::UnknownArgument;
+    let joined = if is_unknown_option { line.option_with_dashed_value } else { None };
 
     if let Some(meant) = corrected.or(joined) {
         let tip = format!("did you mean `{meant}`?");

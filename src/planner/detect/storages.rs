@@ -86,7 +86,7 @@ fn off_since(facts: &Facts<'_>, server: &Server) -> Option<Timestamp> {
                 || guest.status.may_run() && host.member
                 || host.presence() == Presence::Lost
                 || facts.ledger.waking(&guest.host).is_some();
-            guest.record.last_event_at().filter(|_| !may_run)
+            if may_run { None } else { guest.record.last_event_at() }
         }
     }
 }

@@ -247,7 +247,7 @@ pub fn state_and_since(
         StateCode::Starting if is_out_of_reach => (StateCode::Lost, record.since),
         StateCode::Starting => {
             // A host that spot did not wake is first seen when it joins.
-            let joined = record.since.filter(|_| state.stage() == StageCode::Booting);
+            let joined = if state.stage() == StageCode::Booting { record.since } else { None };
             (StateCode::Starting, begun(Move::Wake(host.clone())).or(joined))
         }
         StateCode::ShuttingDown => (StateCode::ShuttingDown, begun(Move::PowerOff(host.clone()))),

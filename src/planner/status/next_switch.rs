@@ -184,13 +184,16 @@ fn next_reason(
 
 /// What fills the gaps between the windows and requests of a host that stays on all week.
 fn stays_on_for(host: &HostView, hours: &HostHours) -> Option<WeekPeriod> {
+    if host.next_switch != Some(NextSwitch::StaysOn) {
+        return None;
+    }
+
     let ends = host.main_reason.as_ref()?.until?;
     let fills_gap = |period: &&WeekPeriod| {
         ends < period.until
             && matches!(period.kind, OnKind::Vote | OnKind::Guests | OnKind::Blocked)
     };
-    let stays_on = host.next_switch == Some(NextSwitch::StaysOn);
-    hours.periods.iter().find(fills_gap).filter(|_| stays_on).cloned()
+    hours.periods.iter().find(fills_gap).cloned()
 }
 
 #[cfg(test)]

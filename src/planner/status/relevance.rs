@@ -96,7 +96,7 @@ impl HostView {
     pub fn shown_end(&self, reason: &ReasonView) -> Option<Timestamp> {
         let changes_nothing =
             reason.code == ReasonCode::GuestByHand && self.next_switch == Some(NextSwitch::StaysOn);
-        reason.until.filter(|_| !changes_nothing && reason.code != ReasonCode::Idle)
+        if changes_nothing || reason.code == ReasonCode::Idle { None } else { reason.until }
     }
 
     /// Whether the quorum keeps the host on after its main reason has ended.

@@ -17,7 +17,7 @@ pub const LOGIN_COUNTS_FOR: Duration = Duration::from_hours(24);
 
 /// Since when somebody has been logged in to `host`, if that matters for its sleep.
 pub fn since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
-    facts.ledger.host(host).login_since.filter(|_| matters(facts, host))
+    if matters(facts, host) { facts.ledger.host(host).login_since } else { None }
 }
 
 fn matters(facts: &Facts<'_>, host: &HostName) -> bool {

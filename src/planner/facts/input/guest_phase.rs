@@ -118,8 +118,8 @@ pub fn start_unreported_until(
     seen: &Observation,
 ) -> Option<Timestamp> {
     let start = seen.start_of(vmid, record.last_event_at())?;
-    let ended = start.ended_at.filter(|_| start.succeeded() == Some(true))?;
-    Some(ended + REPORTED_WITHIN)
+    let ended = start.ended_at?;
+    start.succeeded()?.then(|| ended + REPORTED_WITHIN)
 }
 
 /// What the phase of one guest is derived from.

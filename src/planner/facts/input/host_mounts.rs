@@ -17,9 +17,9 @@ pub fn of_host<'a>(
     host: &HostName,
 ) -> impl Iterator<Item = &'a NetworkMount> + use<'a> {
     let reported = seen.equipment.get(host).filter(|observed| observed.reported.is_some());
-    let equipment = match reported.filter(|_| seen.storage_configs().is_some()) {
-        Some(observed) => &observed.equipment,
-        None => &ledger.host(host).equipment,
+    let equipment = match reported {
+        Some(observed) if seen.storage_configs().is_some() => &observed.equipment,
+        Some(_) | None => &ledger.host(host).equipment,
     };
     equipment.mounts.iter().filter(|mount| !is_of_pve(seen, mount))
 }

@@ -33,7 +33,11 @@ pub fn lookups(
                     seen.guests.get(&vmid).is_some_and(|guest| guest.status.may_run())
                 }
             });
-        for address in addresses.into_iter().filter(|_| needs_contact) {
+        if !needs_contact {
+            return;
+        }
+
+        for address in addresses {
             if let IpAddr::V4(address) = address
                 && !seen.neighbours.contains_key(&address)
             {

@@ -334,8 +334,10 @@ impl<'a> Cluster<'a> {
             IpAddr::V6(_) => host_at(&address.to_string()),
         };
         let by_name = || {
-            let named = self.named_like(server).filter(|_| ip_address(server).is_none())?;
-            Some((named, Source::SimilarName(server.to_owned())))
+            if ip_address(server).is_some() {
+                return None;
+            }
+            Some((self.named_like(server)?, Source::SimilarName(server.to_owned())))
         };
 
         host_at(server)
