@@ -24,10 +24,11 @@ pub(crate) fn unsuspended<'a>(
 
 /// The leases of `host` that are in force.
 pub fn active<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
-    let is_in_force = move |lease: &&Lease| {
-        !is_over(facts, lease) && !ended_by_manual_shutdown(facts, host, lease)
-    };
-    facts.ledger.host(host).leases.iter().filter(is_in_force)
+    facts.ledger.host(host).leases.iter().filter(move |lease| is_in_force(facts, host, lease))
+}
+
+fn is_in_force(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool {
+    !is_over(facts, lease) && !ended_by_manual_shutdown(facts, host, lease)
 }
 
 /// The leases of `host` that are in force, each with its effective end, which may be earlier than
@@ -38,12 +39,11 @@ pub fn active_with_ends(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
 
 /// The leases in force for `guest`, on any host.
 pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
-    facts
-        .ledger
-        .hosts
-        .keys()
-        .flat_map(|host| active(facts, host))
-        .filter(move |lease| lease.guest == Some(guest))
+    // This is asked for every guest, and most have no lease.
+    facts.ledger.hosts.iter().flat_map(move |(host, record)| {
+        let own = record.leases.iter().filter(move |lease| lease.guest == Some(guest));
+        own.filter(move |lease| is_in_force(facts, host, lease))
+    })
 }
 
 /// The leases for which an end is to be journaled. One entry ends all leases that a holder has for

@@ -49,12 +49,11 @@ impl Ledger {
 
         self.guests
             .values()
+            .filter(|guest| guest.stopped().is_some_and(|(stop, _)| stop.host == *host))
             .filter(|guest| guest.stopped_by_command().is_none())
             .filter(|guest| !guest.is_stopped_after_maintenance())
             .filter_map(GuestRecord::stopped)
-            .filter(|(stop, how)| {
-                stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
-            })
+            .filter(|(_, how)| !matches!(how, StopCause::WithHost | StopCause::ByPolicy))
             .map(|(stop, _)| stop.at)
             .filter(|at| since.is_none_or(|since| *at > since))
             .max()
