@@ -15,6 +15,7 @@ pub(crate) mod outlook;
 pub mod placement;
 mod recent_objections;
 pub mod reports;
+mod servers;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -31,7 +32,7 @@ use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
-use hosts::{ahead, hooks, power_off, questions, servers, wake, warnings};
+use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
 pub use outlook::own_hours::without;

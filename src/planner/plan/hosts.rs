@@ -8,7 +8,6 @@ mod hourly_limit;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
-pub(super) mod servers;
 mod silent;
 pub(super) mod undone;
 mod unresponsive;

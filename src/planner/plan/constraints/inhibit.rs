@@ -124,9 +124,9 @@ fn inhibitors_of(
     verdicts.into_iter().filter_map(Result::err).collect()
 }
 
-/// Whether `spot down` or an outage wants the host off. Neither waits for a scrub, a resilver or
-/// a recovery, because ZFS and Ceph continue those after a boot.
-fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+/// Whether `spot down`, a test wake or an outage wants the host off. None of them waits for a scrub,
+/// a resilver or a recovery, because ZFS and Ceph continue those after a boot.
+pub(in crate::plan) fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record))
         || outage::affecting(ctx, host, None).is_some()

@@ -21,6 +21,7 @@ use crate::facts::storages::boot_order::is_started_by_boot;
 use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Guest, blocked};
+use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::{
     Interruption, active_users, is_unneeded, nothing_goes_first,
 };
@@ -30,6 +31,7 @@ use crate::plan::constraints::needs::{
 };
 use crate::plan::constraints::shutdown::yields;
 use crate::plan::context::{PlanContext, PlanDraft, PlannedMove, StageOutput};
+use crate::plan::servers;
 use crate::reasons::reason::wake_blocks;
 use crate::reasons::{Reason, ReasonSource, storage};
 
@@ -70,11 +72,14 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
     let mut servers = Vec::new();
     for server in ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid)) {
         let host = &server.host;
+        // Mounts do not hold up such a power-off, so they must not undo it either.
+        let is_sent_off = ctx.seen.is_member(host) && must_go_off(ctx, host);
         let may_start = !is_running(ctx, server)
             && server.record.should_run()
             && timed::why_stopped_by_signal(ctx, server).is_none()
             && !ctx.left_alone(host)
             && !ctx.drained_by_command(host)
+            && !is_sent_off
             && outage::against_use(ctx, host, Some(server)).is_none();
         if !may_start {
             continue;
@@ -187,18 +192,8 @@ fn add_reasons(draft: &mut PlanDraft<'_>, reasons: Vec<(HostName, Reason)>) {
             draft.add_reason(&host, reason);
         }
     }
-    if hosts.is_empty() {
-        return;
-    }
-
-    for server in draft.policy.hosts().keys() {
-        if draft.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
-            let mut reasons = storage::reasons(draft, server, &draft.desired);
-            reasons.retain(|reason| !draft.reasons(server).contains(reason));
-            for reason in reasons {
-                draft.add_reason(server, reason);
-            }
-        }
+    if !hosts.is_empty() {
+        servers::add_reasons(draft);
     }
 }
 
