@@ -25,7 +25,9 @@ pub fn is_up_to_date(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let has_begun = ctx.ledger.has_begun_power_off(host);
     let mut outdated = lookups(ctx.seen, ctx.ledger, &ctx.storage_servers);
     outdated.retain(|lookup| {
-        ctx.seen.age(lookup).is_none_or(|age| age >= LOOKUP_VALID_FOR && !has_begun)
+        let is_due = ctx.seen.age(lookup).is_none_or(|age| age >= LOOKUP_VALID_FOR && !has_begun);
+        // Nothing is looked up while a standalone host is off, and no guest uses a storage then.
+        is_due && ctx.seen.can_answer(lookup)
     });
     if outdated.is_empty() {
         return Ok(());
