@@ -45,23 +45,42 @@ impl<'a> UpkeepRun<'a> {
 
     /// A host that a person has shut down may have its case open. Only its next window ends that.
     fn is_left_off(self, host: &HostName) -> bool {
-        self.ledger.host(host).manual_shutdown().is_some() && !self.has_window_before(host)
+        self.ledger.host(host).manual_shutdown().is_some() && self.opening_before(host).is_none()
     }
 
-    fn has_window_before(self, host: &HostName) -> bool {
-        let next = self.policy.next_opening(host, self.now, &[]);
-        next.is_some_and(|(_, window)| window.opens <= self.at)
+    /// When the next window of `host` opens, unless that is after this run.
+    fn opening_before(self, host: &HostName) -> Option<Timestamp> {
+        let (_, window) = self.policy.next_opening(host, self.now, &[])?;
+        (window.opens <= self.at).then_some(window.opens)
+    }
+
+    /// Whether a window opens before this run, and is not spent in a time for which the owner keeps
+    /// `host` off.
+    fn is_used_before(self, host: &HostName) -> bool {
+        let Some(opens) = self.opening_before(host) else { return false };
+
+        let record = self.ledger.host(host);
+        let pause_ends = record.pauses.iter().filter_map(|pause| pause.until);
+        match pause_ends.chain(record.booked_off_until(opens)).max() {
+            Some(end) if opens < end => {
+                end <= self.at && self.policy.is_on_between(host, end, self.at)
+            }
+            Some(_) | None => true,
+        }
     }
 
     fn users_of(self, host: &HostName) -> impl Iterator<Item = &'a HostName> + use<'a> {
         let storage = self.job.storage.as_deref().unwrap_or_default();
-        let needs = self.ledger.backups.wakes.needs_of(host);
-        let users = needs.and_then(|jobs| jobs.get(&self.job.id));
-        users.filter(|_| self.policy.leaves_to_upkeep(host, storage)).into_iter().flatten()
+        let needs = if self.policy.leaves_to_upkeep(host, storage) {
+            self.ledger.backups.wakes.needs_of(host)
+        } else {
+            None
+        };
+        needs.and_then(|jobs| jobs.get(&self.job.id)).into_iter().flatten()
     }
 
     fn has_changes(self, host: &HostName) -> bool {
-        !self.ledger.backups.is_up_to_date(host, &self.job.id) || self.has_window_before(host)
+        !self.ledger.backups.is_up_to_date(host, &self.job.id) || self.is_used_before(host)
     }
 
     /// Whether `host` will be on for this run, and so write to the storage of the job.
