@@ -23,6 +23,7 @@ mod renewal;
 mod skipped_backups;
 mod symptoms;
 
+use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -664,7 +665,7 @@ impl<S: Backend> Service<S> {
             .filter_map(|block| alerts::finding_alert(block, status))
             .collect();
         if is_armed && let Some(policy) = policy {
-            let outcomes = Outcomes { status, policy, plan, seen, ledger };
+            let outcomes = Outcomes { status, policy, plan, seen, ledger, facts: OnceCell::new() };
             let ProblemList { counts, sleeps, .. } = &mut self.problems;
             findings.extend(outcomes.symptoms(counts, sleeps));
         }

@@ -15,7 +15,6 @@ mod pattern;
 mod remedy;
 mod rule;
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -67,13 +66,10 @@ impl MissedSleeps {
 
     /// Follows one turn of an armed service, and returns the warnings about missed sleeps.
     pub fn follow(&mut self, outcomes: &Outcomes<'_>) -> Vec<Alert> {
-        let Outcomes { status, policy, seen, ledger, .. } = *outcomes;
-        // Working out the facts takes time, and in most turns nothing waits for a guest.
-        let facts = LazyCell::new(|| Facts::new(policy, seen, ledger, status.at));
-
+        let Outcomes { status, seen, .. } = *outcomes;
         if status.is_complete() {
             self.loads.note(seen, status.at);
-            self.follow_hosts(outcomes, &|| &facts);
+            self.follow_hosts(outcomes);
         }
 
         let warning = |(host, nights): (&HostName, &HostNights)| {
@@ -83,7 +79,7 @@ impl MissedSleeps {
             }
 
             let explained =
-                remedy::explain(&facts, host, &causes, nights.overdue_since().is_some());
+                remedy::explain(outcomes.facts(), host, &causes, nights.overdue_since().is_some());
             let mut block = match nights.overdue_since() {
                 Some(since) => {
                     let since = format!("{since:.0}");
@@ -107,7 +103,7 @@ impl MissedSleeps {
         self.records.hosts.iter().filter_map(warning).collect()
     }
 
-    fn follow_hosts<'f>(&mut self, outcomes: &Outcomes<'_>, facts: &dyn Fn() -> &'f Facts<'f>) {
+    fn follow_hosts(&mut self, outcomes: &Outcomes<'_>) {
         let now = outcomes.status.at;
         let elapsed = self
             .followed_at
@@ -130,9 +126,9 @@ impl MissedSleeps {
                 elapsed: elapsed.unwrap_or_default(),
                 demand: demand::of(outcomes, view),
                 use_of: &|guest| demand::use_of(outcomes.plan, host, guest),
-                at_most: &|guest| facts().guest(guest)?.rule?.use_settings()?.at_most,
-                load_of: &|guest| self.loads.judge(facts(), host, guest),
-                is_long_idle: &|guest, load| is_long_idle(facts(), guest, load),
+                at_most: &|guest| outcomes.facts().guest(guest)?.rule?.use_settings()?.at_most,
+                load_of: &|guest| self.loads.judge(outcomes.facts(), host, guest),
+                is_long_idle: &|guest, load| is_long_idle(outcomes.facts(), guest, load),
             });
         }
     }

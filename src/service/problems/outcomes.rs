@@ -1,8 +1,11 @@
 //! What a turn has led to, as the detectors of symptoms and of missed sleeps read it.
 
+use std::cell::OnceCell;
+
 use spot_messages::StateCode;
 use spot_messages::problems::Flag;
 use spot_model::Observation;
+use spot_planner::facts::Facts;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::Plan;
 use spot_planner::status::{GuestView, HostView, OtherwiseCode, Status};
@@ -15,6 +18,14 @@ pub(super) struct Outcomes<'a> {
     pub plan: &'a Plan,
     pub seen: &'a Observation,
     pub ledger: &'a Ledger,
+    pub facts: OnceCell<Facts<'a>>,
+}
+
+impl<'a> Outcomes<'a> {
+    /// Working out the facts takes time, and most turns do not need them.
+    pub fn facts(&self) -> &Facts<'a> {
+        self.facts.get_or_init(|| Facts::new(self.policy, self.seen, self.ledger, self.status.at))
+    }
 }
 
 pub(super) fn is_ready(host: &HostView) -> bool {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use spot_messages::{BlockCode, list};
 use spot_model::Vmid;
-use spot_planner::facts::{Blocked, Facts, blocked};
+use spot_planner::facts::{Blocked, blocked};
 use spot_planner::reasons::{CarriedGuests, ReasonSource};
 use spot_planner::status::HostView;
 use spot_policy::Rule;
@@ -71,13 +71,13 @@ impl MissedSleeps {
     }
 }
 
-fn rules_of<'a>(outcomes: &Outcomes<'a>, view: &'a HostView) -> impl Iterator<Item = &'a Rule> {
+fn rules_of<'a>(outcomes: &'a Outcomes<'_>, view: &'a HostView) -> impl Iterator<Item = &'a Rule> {
     outcomes.policy.rules().iter().filter(|rule| rule.hosts.contains(&view.name))
 }
 
 /// The guest in use for which the sleep of a host waits, unless its owner must expect that wait.
 fn unexpected_wait(outcomes: &Outcomes<'_>, view: &HostView) -> Option<Vmid> {
-    let Outcomes { status, policy, seen, ledger, .. } = *outcomes;
+    let Outcomes { status, policy, ledger, .. } = *outcomes;
     let Demand::Due { obstacles, is_excused: false } = demand::of(outcomes, view) else {
         return None;
     };
@@ -92,8 +92,7 @@ fn unexpected_wait(outcomes: &Outcomes<'_>, view: &HostView) -> Option<Vmid> {
         return None;
     }
 
-    let facts = Facts::new(policy, seen, ledger, status.at);
-    let at_most = |guest: &Vmid| facts.guest(*guest)?.rule?.use_settings()?.at_most;
+    let at_most = |guest: &Vmid| outcomes.facts().guest(*guest)?.rule?.use_settings()?.at_most;
     guests.iter().all(|guest| at_most(guest).is_none()).then_some(first)
 }
 

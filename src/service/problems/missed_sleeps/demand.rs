@@ -6,6 +6,7 @@ use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StateCode};
 use spot_model::{HostName, Vmid};
 use spot_planner::facts::Blocked;
+use spot_planner::facts::storages::served::keeps_server_on;
 use spot_planner::ledger::{OnCause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, Reason, ReasonSource, idle};
@@ -107,6 +108,13 @@ fn while_on(outcomes: &Outcomes<'_>, view: &HostView, desired: &DesiredState) ->
 
     let host = &view.name;
     let blocks = if desired.wanted() { Vec::new() } else { blocks_of(outcomes.plan, host) };
+    let serves_storage = blocks
+        .iter()
+        .any(|block| matches!(block.code, BlockCode::ServesGuests | BlockCode::StorageMounted));
+    if serves_storage && serves_host_in_window(outcomes, host) {
+        return Demand::Wanted(Want::Other);
+    }
+
     let is_excused = is_kept_on_by_policy(view, outcomes.status)
         || desired.reasons.iter().any(|reason| role(reason) == Role::Excuse)
         || blocks.iter().any(|block| excuses_sleep(block));
@@ -122,6 +130,20 @@ fn while_on(outcomes: &Outcomes<'_>, view: &HostView, desired: &DesiredState) ->
         )
         .collect();
     Demand::Due { obstacles, is_excused }
+}
+
+/// Whether another host is on for its window, and needs a storage of `server`. With that window, the
+/// owner has chosen the hours of both.
+fn serves_host_in_window(outcomes: &Outcomes<'_>, server: &HostName) -> bool {
+    let facts = outcomes.facts();
+    let is_window =
+        |reason: &Reason| matches!(role(reason), Role::Wanted(Want::Window | Want::Soon));
+    outcomes
+        .plan
+        .desired
+        .iter()
+        .filter(|(user, desired)| facts.may_sleep(user) && desired.reasons.iter().any(is_window))
+        .any(|(user, _)| keeps_server_on(facts, user, server))
 }
 
 fn role(reason: &Reason) -> Role {
