@@ -22,6 +22,8 @@ use crate::{ClauseInput, ClauseResult, QnetdIn};
 
 /// Evidence older than this is void.
 const EVIDENCE_AGE: Duration = Duration::from_secs(60);
+/// Older evidence may be void before a slow report arrives, which takes up to 30 seconds.
+const EVIDENCE_RENEWED_AFTER: Duration = Duration::from_secs(30);
 /// Reported uptimes lag by one broadcast.
 const REPORT_LAG: Duration = Duration::from_secs(15);
 
@@ -127,12 +129,19 @@ pub(crate) fn evidence(input: &ClauseInput<'_>) -> ClauseResult {
                 }
             }
 
-            refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
-                questions,
-                sentence: objection,
+            refuse_if(!questions.is_empty(), || {
+                questions.extend(aging_evidence(input.seen));
+                ClauseResult::NeedsAnswers { questions, sentence: objection }
             })
         }
     }
+}
+
+/// The reports to read again while another one is awaited. Slow reports that are only read when
+/// they have expired may never be valid all at once.
+fn aging_evidence(seen: &Observation) -> impl Iterator<Item = Question> {
+    let reports = seen.members().into_iter().map(Question::Evidence);
+    reports.filter(|report| seen.age(report) > Some(EVIDENCE_RENEWED_AFTER))
 }
 
 /// The votes in corosync.conf, if that file is the version in use.

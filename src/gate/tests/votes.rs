@@ -1,5 +1,6 @@
 //! Which votes count for a power-off, and what a refusal says about them.
 
+use super::dangers::dangers;
 use super::*;
 
 /// The address of the QDevice's server in [`by_the_device`].
@@ -226,4 +227,264 @@ fn spare_votes_are_waived_only_for_the_host_that_the_bounds_name() {
         world.bounds.spare_waived.insert(waived.into());
         assert_eq!(world.verdict(), verdict);
     }
+}
+
+/// corosync rejected an edit: its file is newer than the version in use, and no report will ever
+/// match.
+#[test]
+fn a_corosync_conf_that_is_not_in_effect_is_reported() {
+    let mut world = power_off();
+    for name in ["host1", "host2", "host3"] {
+        let mut newer = evidence();
+        newer.conf.config_version = Some(5);
+        world.answer(Question::Evidence(host(name)), Answer::Evidence(newer.into()));
+    }
+
+    let refusal = &world.ruling(&|_| true).refusals[0];
+    assert!(!refusal.waiting && refusal.costly);
+    assert!(
+        refusal.sentence.contains("version 5, and corosync still runs version 4"),
+        "{refusal:?}"
+    );
+}
+
+#[test]
+fn configured_evidence_uses_the_file_and_credits_no_device() {
+    let mut world = power_off();
+    world.bounds.evidence = EvidenceKind::Configured;
+    // The other members' reports may be missing; the host's own is needed for its list of all
+    // guests.
+    world
+        .seen
+        .answers
+        .retain(|question, _| !matches!(question, Question::Evidence(of) if *of != host("host3")));
+    assert_eq!(world.verdict(), "evidence");
+
+    world.answer(Question::ConfiguredVotes, configured(3, 4));
+    assert_eq!(world.verdict(), "cleared");
+
+    // The votes in use may differ from those in a file that corosync has not applied.
+    world.answer(Question::ConfiguredVotes, configured(3, 5));
+    assert_eq!(world.verdict(), "evidence");
+    world.answer(Question::ConfiguredVotes, configured(3, 4));
+
+    // A QDevice that this evidence never includes still counts towards the needed votes.
+    world.bounds.device_votes = Some(4);
+    assert_eq!(world.verdict(), "votes");
+    world.bounds.device_votes = None;
+    assert_eq!(world.verdict(), "votes");
+
+    world.bounds.device_votes = Some(0);
+    let own = world.seen.answers.remove(&Question::Evidence(host("host3"))).unwrap();
+    assert_eq!(world.verdict(), "no_hidden_guest");
+    world.seen.answers.insert(Question::Evidence(host("host3")), own);
+
+    world.look("host2").member = Some(false);
+    world.evidence("host3").members.remove(&host("host2"));
+    for name in ["host1", "host3"] {
+        let members = [("host1", true), ("host2", false), ("host3", true)]
+            .map(|(name, up)| (host(name), up))
+            .into();
+        let view = Membership { quorate: Ok(true), config_version: Some(4), members };
+        world.answer(Question::Membership(host(name)), Answer::Membership(view));
+    }
+    assert_eq!(world.verdict(), "cleared");
+
+    world.answer(Question::ConfiguredVotes, configured(1, 4));
+    assert_eq!(world.verdict(), "votes");
+}
+
+/// A disorder of the votes: its code, how it arises, and a part of its remedy.
+type Named = (&'static str, fn(&mut World), &'static str);
+
+/// Each disorder of the votes is refused with its own code and the command that resolves it.
+#[test]
+fn each_problem_with_the_votes_has_its_own_refusal() {
+    let named: &[Named] = &[
+        ("rings_differ", |w| w.evidence("host2").ring = "2.4".into(), "`pvecm status` on host1"),
+        (
+            "votes_disagree",
+            |w| w.evidence("host2").members.get_mut(&host("host3")).unwrap().votes = 0,
+            "`systemctl restart corosync` on host3",
+        ),
+        ("expected_disagrees", |w| w.evidence("host3").expected = 4, "`pvecm expected 5`"),
+        (
+            "corosync_conf_differs",
+            |w| {
+                let conf = &mut w.evidence("host2").conf;
+                conf.quorum.insert("two_node".into(), "1".into());
+            },
+            "`systemctl restart pve-cluster`",
+        ),
+        (
+            "waiting_for_all",
+            |w| {
+                w.each_evidence(|view| {
+                    view.quorate = false;
+                    view.flags = ["WaitForAll".to_owned()].into();
+                });
+            },
+            "quorum.cancel_wait_for_all u8 1` on host1",
+        ),
+        (
+            "not_quorate",
+            |w| {
+                w.each_evidence(|view| {
+                    view.quorate = false;
+                    view.quorum = 6;
+                });
+            },
+            "`pvecm status` on host1",
+        ),
+        (
+            "votes_not_reloaded",
+            |w| {
+                w.each_evidence(|view| {
+                    view.conf.votes.insert("host2".into(), 2);
+                });
+            },
+            "`corosync-cfgtool -R`",
+        ),
+        ("expected_lowered", |w| w.each_evidence(|view| view.expected = 3), "`pvecm expected 5`"),
+        ("expected_raised", |w| w.each_evidence(|view| view.expected = 6), "`pvecm expected 5`"),
+        (
+            "qdevice_not_reloaded",
+            |w| {
+                let algorithm = DeviceAlgorithm::Lms;
+                let server = None;
+                let device = DeviceConf { algorithm, votes: Some(4), server };
+                w.each_evidence(|view| view.conf.device = Some(device.clone()));
+            },
+            "`corosync-cfgtool -R`",
+        ),
+        (
+            "qdevice_still_counted",
+            |w| w.each_evidence(|view| view.device_votes = Some(0)),
+            "`systemctl restart corosync` on one host at a time",
+        ),
+    ];
+    for (code, change, remedy) in named {
+        let world = changed(power_off(), change);
+        assert_refused(&world, code, remedy);
+    }
+
+    let by_device: &[Named] = &[
+        ("qdevice_dead", |w| w.mute(&["host1", "host2", "host3"], "A,NV,NMW"), "corosync-qnetd"),
+        (
+            "qdevice_daemon_off",
+            |w| w.mute(&["host2"], "NR"),
+            "`systemctl restart corosync-qdevice` on host2",
+        ),
+        ("qdevice_no_vote", |w| w.mute(&["host2"], "A,NV,NMW"), "`corosync-qdevice-tool -s`"),
+        (
+            "qdevice_votes_not_reloaded",
+            |w| w.each_evidence(|view| view.conf.device.as_mut().unwrap().votes = Some(3)),
+            "`corosync-cfgtool -R`",
+        ),
+        (
+            "qdevice_faulty",
+            |w| {
+                w.each_evidence(|view| {
+                    view.conf.device.as_mut().unwrap().algorithm = DeviceAlgorithm::Ffsplit;
+                    view.members.get_mut(&host("host1")).unwrap().votes = 3;
+                    view.conf.votes.insert("host1".into(), 3);
+                });
+            },
+            "device section",
+        ),
+    ];
+    for (code, change, remedy) in by_device {
+        let world = changed(by_the_device(), change);
+        assert_refused(&world, code, remedy);
+    }
+
+    // A dead QDevice does not matter if there are enough votes without it.
+    let world = changed(by_the_device(), |w| {
+        w.each_evidence(|view| {
+            view.expected = 3;
+            view.quorum = 2;
+        });
+        w.mute(&["host1", "host2", "host3"], "A,NV,NMW");
+    });
+    assert_eq!(world.verdict(), "cleared");
+}
+
+/// `spot quorum` promises nothing that a clause about votes would refuse.
+#[test]
+fn no_outlook_is_good_if_a_vote_clause_would_refuse() {
+    let topic_of =
+        |name| CLAUSES.iter().find(|clause| clause.name == name).expect("a clause").topic;
+    let mut refusing = BTreeSet::new();
+    for (clause, world) in dangers() {
+        let about_votes = matches!(topic_of(clause), Topic::Counting | Topic::Staying);
+        if !about_votes || !matches!(world.request, Request::PowerOff { .. }) {
+            continue;
+        }
+
+        refusing.insert(clause);
+        let under_way: Vec<&Operation> = world.under_way.iter().collect();
+        let alone = BTreeSet::from([host("host3")]);
+        let verdict = crate::quorum_verdict(&alone, &under_way, &world.seen, &world.bounds);
+        let against = verdict.expect("there are hosts").against.map(|refusal| refusal.clause);
+        assert_eq!(against, Some(clause));
+
+        let all = crate::against_all(&host("host3"), &under_way, &world.seen, &world.bounds);
+        let expected = (topic_of(clause) == Topic::Counting).then_some(clause);
+        assert_eq!(all.map(|refusal| refusal.clause), expected);
+    }
+
+    let about_votes: BTreeSet<&str> = [
+        "quorate_now",
+        "evidence",
+        "same_view",
+        "every_member_quorate",
+        "configured_agrees",
+        "votes",
+        "can_return",
+    ]
+    .into();
+    assert_eq!(refusing, about_votes);
+}
+
+/// `spot quorum` asks about sets of hosts; the clauses answer, and nothing is cleared.
+#[test]
+fn an_outlook_equals_the_result_of_the_vote_clauses() {
+    let world = power_off();
+    let verdict = |world: &World, hosts: &[&str]| {
+        let hosts: BTreeSet<_> = hosts.iter().map(|name| host(name)).collect();
+        let remaining_votes = crate::remaining_votes(&[], &world.seen, &world.bounds)(&hosts);
+        let verdict = crate::quorum_verdict(&hosts, &[], &world.seen, &world.bounds)
+            .expect("there are hosts");
+        assert_eq!(verdict.tally, remaining_votes);
+
+        let first = hosts.first().expect("there are hosts");
+        let all = crate::against_all(first, &[], &world.seen, &world.bounds);
+        let votes_suffice = remaining_votes.is_some_and(|tally| tally.keeps(world.bounds.spare));
+        assert_eq!(all.is_none() && votes_suffice, verdict.against.is_none());
+
+        (
+            verdict.tally.map(|tally| (tally.remaining, tally.credit, tally.needed)),
+            verdict.against.map(|refusal| refusal.code),
+        )
+    };
+
+    assert_eq!(verdict(&world, &["host3"]), (Some((4, 0, 3)), None));
+    assert_eq!(verdict(&world, &["host2", "host3"]), (Some((3, 0, 3)), None));
+    assert_eq!(verdict(&world, &["host1"]), (Some((2, 0, 3)), Some("votes")));
+    let all = ["host1", "host2", "host3"];
+    assert_eq!(verdict(&world, &all), (Some((0, 0, 3)), Some("votes")));
+
+    let lowered = changed(power_off(), |w| w.each_evidence(|view| view.expected = 3));
+    assert_eq!(verdict(&lowered, &["host3"]), (Some((4, 0, 3)), Some("expected_lowered")));
+
+    let mut silent = power_off();
+    silent.seen.answers.remove(&Question::Evidence(host("host2")));
+    assert_eq!(verdict(&silent, &["host3"]), (None, Some("evidence")));
+
+    silent.bounds.evidence = EvidenceKind::Configured;
+    silent.answer(Question::ConfiguredVotes, configured(3, 4));
+    silent.bounds.device_votes = Some(4);
+    assert_eq!(verdict(&silent, &["host3"]), (Some((4, 0, 5)), Some("votes")));
+
+    assert!(crate::quorum_verdict(&BTreeSet::new(), &[], &world.seen, &world.bounds).is_none());
 }
