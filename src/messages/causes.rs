@@ -7,7 +7,7 @@ pub const ROWS: &[Row] = &[
     ("ha", "spot never shuts down a guest of the HA manager", ""),
     ("memory_needed", "other guests need the memory more", ""),
     ("memory_unread", "the memory of {host} is not known yet", ""),
-    ("needed/disk", "serves storage {storage}, on which guest {user} has a disk", ""),
+    ("needed/disk", "serves storage {storage}, which guest {user} uses", ""),
     ("needed/guest", "is needed by guest {user}", ""),
     ("needed/mount", "serves {storage}, which {by} has mounted outside PVE's storages", ""),
     ("needs/stopped", "it needs guest {needed}, which was shut down manually or has crashed", ""),

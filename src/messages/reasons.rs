@@ -5,7 +5,7 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     ("always_on", "always on", "give {host} another tier in its policy if it may be off"),
     ("window", "schedule {policy}", "[spot down {host}]"),
-    ("window/upkeep", "upkeep (backups to {storage})", ""),
+    ("window/upkeep", "upkeep backup to {storage}", ""),
     ("ahead/upkeep", "{upkeep} starts soon", ""),
     ("ahead", "the schedule {policy} starts soon", "[spot down {host}]"),
     ("ahead/lease", "a booking by {by} begins soon", ""),

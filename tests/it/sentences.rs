@@ -246,7 +246,7 @@ fn the_outlook_for_the_night_names_what_a_guest_would_miss_on_another_host() {
 #[test]
 fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
     for (story, why) in [
-        ("nas-vm-keeps-its-host-on-for-a-running-guest", "on which guest 141 has a disk"),
+        ("nas-vm-keeps-its-host-on-for-a-running-guest", "which guest 141 uses"),
         ("needs-two-containers-that-move-by-a-restart-stay", "is needed by guest 141"),
         ("a-mount-from-fstab-keeps-its-server-on", "has mounted"),
     ] {

@@ -54,7 +54,7 @@ pub struct AdviseAnswers {
     #[arg(long, value_name = "PRICE", value_parser = price)]
     pub price: Option<Price>,
     /// Votes to keep above the quorum while hosts sleep. With 0, one more host going down can cost
-    /// the quorum, and HA then resets hosts [default: 1 if HA manages guests]
+    /// the quorum, and HA then resets hosts [default: with HA, those of the largest host]
     #[arg(long, value_name = "VOTES")]
     pub spare: Option<u32>,
     /// Where the QDevice's server runs: outside (on a separate machine), or in this guest or on

@@ -130,7 +130,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "backup_held_off/paused",
-        "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
+        "backup job {job} ({time}) needs {host}, which is to stay off at that time",
         "to let it be woken for the backup: [spot undo {host}]",
     ),
     (

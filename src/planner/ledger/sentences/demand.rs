@@ -54,7 +54,7 @@ pub(super) fn postponement_ended(host: &HostName, stays_on: bool) -> String {
     if stays_on {
         format!("{host} now has another reason to be on, so its power-off is no longer due")
     } else {
-        format!("the power-off of {host} no longer waits for a guest in use")
+        format!("the power-off of {host} no longer waits for anybody")
     }
 }
 
