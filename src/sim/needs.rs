@@ -34,6 +34,11 @@ impl World {
 
     /// The address of the host, machine or guest that serves a storage.
     pub(crate) fn server_address(&self, storage: &StorageFile) -> Option<String> {
+        // PVE does not know where a volume group lies.
+        if storage.kind == "lvm" {
+            return None;
+        }
+
         let usual = || self.usual_address(storage.served_by_guest, storage.served_by.as_ref());
         storage.server.clone().or_else(usual)
     }

@@ -187,6 +187,7 @@ fn add_server(home: &mut Home, host: Host, kind: ServerKind) {
         }
         ServerKind::LvmWithoutBase => {
             storage["kind"] = json!("lvm");
+            storage["served_by"] = json!(host);
             let lun = json!({ "name": "lun", "kind": "iscsi", "shared": true, "served_by": host });
             list(&mut home.story["storages"]).push(lun);
             home.story["policy"]["hosts"][host]["serves"] =
