@@ -19,6 +19,9 @@ use crate::steps::{self, Step};
 
 /// At a higher speed, the delays of a busy machine would add up to the time limits of `spot`.
 const SPEED: u32 = 30;
+/// A late answer makes a boot seem earlier. With a faster firmware, a delay of half a second would
+/// put it before the wake-up packet at this speed.
+const BOOT_SECONDS: u32 = 120;
 const NAME: &str = "lab";
 const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
@@ -249,8 +252,8 @@ fn world() -> Value {
         "cluster": NAME,
         "hosts": [
             { "name": "host1", "mac": mac(1), "always_on": true },
-            { "name": "host2", "mac": mac(2), "boot_seconds": 20 },
-            { "name": "host3", "mac": mac(3), "boot_seconds": 20 },
+            { "name": "host2", "mac": mac(2), "boot_seconds": BOOT_SECONDS },
+            { "name": "host3", "mac": mac(3), "boot_seconds": BOOT_SECONDS },
         ],
         // Large enough that its migration lasts for several polls.
         "guests": [{ "vmid": 100, "kind": "vm", "host": "host1", "memory_mib": 8192 }],
