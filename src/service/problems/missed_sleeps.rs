@@ -126,7 +126,7 @@ impl MissedSleeps {
                 elapsed: elapsed.unwrap_or_default(),
                 demand: demand::of(outcomes, view),
                 use_of: &|guest| demand::use_of(outcomes.plan, host, guest),
-                at_most: &|guest| outcomes.facts().guest(guest)?.rule?.use_settings()?.at_most,
+                at_most: &|guest| outcomes.wait_limit(guest),
                 load_of: &|guest| self.loads.judge(outcomes.facts(), host, guest),
                 is_long_idle: &|guest, load| is_long_idle(outcomes.facts(), guest, load),
             });

@@ -1,10 +1,11 @@
 //! What a turn has led to, as the detectors of symptoms and of missed sleeps read it.
 
 use std::cell::OnceCell;
+use std::time::Duration;
 
 use spot_messages::StateCode;
 use spot_messages::problems::Flag;
-use spot_model::Observation;
+use spot_model::{Observation, Vmid};
 use spot_planner::facts::Facts;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::Plan;
@@ -25,6 +26,11 @@ impl<'a> Outcomes<'a> {
     /// Working out the facts takes time, and most turns do not need them.
     pub fn facts(&self) -> &Facts<'a> {
         self.facts.get_or_init(|| Facts::new(self.policy, self.seen, self.ledger, self.status.at))
+    }
+
+    /// How long a sleep waits for `guest` while it is in use, if its rule sets `in_use.at_most`.
+    pub fn wait_limit(&self, guest: Vmid) -> Option<Duration> {
+        self.facts().guest(guest)?.rule?.use_settings()?.at_most
     }
 }
 

@@ -92,8 +92,7 @@ fn unexpected_wait(outcomes: &Outcomes<'_>, view: &HostView) -> Option<Vmid> {
         return None;
     }
 
-    let at_most = |guest: &Vmid| outcomes.facts().guest(*guest)?.rule?.use_settings()?.at_most;
-    guests.iter().all(|guest| at_most(guest).is_none()).then_some(first)
+    guests.iter().all(|guest| outcomes.wait_limit(*guest).is_none()).then_some(first)
 }
 
 /// Whether a window other than a backup's was open within [`LATE_USE_LASTS`].
