@@ -252,9 +252,13 @@ impl<'a> Run<'a> {
             return explained;
         }
 
-        // A task that has died, as in a power cut, says nothing about its storage.
+        // A server that runs now may not have been ready then, but PVE's error would name the
+        // storage. A task that has died, as in a power cut, says nothing about its storage.
         let down = down.next();
-        let server = down.or(servers.first()).filter(|_| status != TASK_DIED).cloned();
+        let names_storage =
+            self.job.storage.as_ref().is_some_and(|name| status.contains(&format!("'{name}'")));
+        let late = if names_storage { servers.first() } else { None };
+        let server = down.or(late).filter(|_| status != TASK_DIED).cloned();
         let was_repeated_without_server =
             self.is_caught_up_on(&task.host) && down.is_some_and(|server| server.host != task.host);
         HostResult::Lost(LossKind::Failed { status, server, was_repeated_without_server })
