@@ -138,6 +138,8 @@ pub struct Reports {
     pub in_use: BTreeMap<Vmid, GuestUse>,
     /// Who serves the storages.
     pub storage_servers: StorageServers,
+    /// All hosts, each after the servers that it needs at its boot.
+    pub wake_order: Vec<HostName>,
 
     /// The planned wakes ahead of the next windows.
     pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
@@ -284,6 +286,7 @@ fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (
 
     let wakes = wake::wake(draft);
     plan.next_packets = wakes.next_packets;
+    plan.reports.wake_order = wakes.order;
     (plan, output.and(wakes.output))
 }
 

@@ -440,6 +440,8 @@ pub struct Published {
     /// When hosts are next on for a scrub or a renewal.
     pub upkeep: Vec<WindowView>,
     pub off_periods: BTreeMap<HostName, OffPeriods>,
+    /// All hosts, each after the servers that it needs at its boot.
+    pub wake_order: Vec<HostName>,
 }
 
 impl Published {
@@ -459,6 +461,7 @@ impl Published {
             vote_outlook: Default::default(),
             upkeep: Vec::new(),
             off_periods: BTreeMap::new(),
+            wake_order: Vec::new(),
         }
     }
 }

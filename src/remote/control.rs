@@ -83,6 +83,8 @@ pub enum Query {
     /// The guests that the status leaves out, because they were never seen running.
     StoppedGuests,
     Templates,
+    /// All hosts, each after the servers that it needs at its boot.
+    WakeOrder,
     Why {
         host: HostName,
     },

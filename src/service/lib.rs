@@ -372,6 +372,7 @@ impl<S: Backend> Service<S> {
             links: ledger.links.clone(),
             vote_outlook: plan.reports.vote_outlook.clone(),
             upkeep: plan.reports.upkeep.iter().map(Into::into).collect(),
+            wake_order: plan.reports.wake_order.clone(),
         }
     }
 

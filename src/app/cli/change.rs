@@ -112,8 +112,14 @@ pub async fn undo_each_host(
     command_for: fn(HostName) -> Command,
 ) -> anyhow::Result<Exit> {
     let has_several_hosts = args.hosts.len() > 1;
+    let hosts = if has_several_hosts {
+        servers_first(service, &args.hosts).await?
+    } else {
+        args.hosts.clone()
+    };
+
     let mut exit = Exit::Success;
-    for (index, host) in args.hosts.iter().enumerate() {
+    for (index, host) in hosts.iter().enumerate() {
         let undone = async {
             let command = match &args.from {
                 Some(text) => cancellation(service, host, text).await?,
@@ -127,12 +133,23 @@ pub async fn undo_each_host(
             Ok(Exit::Success) => {}
             Ok(_) => exit = Exit::Failure,
             Err(error) if has_several_hosts => {
-                return Err(error.context(format!("not done for {}", list(&args.hosts[index..]))));
+                return Err(error.context(format!("not done for {}", list(&hosts[index..]))));
             }
             Err(error) => return Err(error),
         }
     }
     Ok(exit)
+}
+
+/// The service acts on each command at once. A host whose command came before that of its NAS would
+/// therefore be woken without the NAS.
+async fn servers_first(service: Target<'_>, hosts: &[HostName]) -> anyhow::Result<Vec<HostName>> {
+    let order: Vec<HostName> =
+        client::query_service(service, Query::WakeOrder).await?.unwrap_or_default();
+
+    let mut hosts = hosts.to_vec();
+    hosts.sort_by_key(|host| order.iter().position(|other| other == host).unwrap_or(usize::MAX));
+    Ok(hosts)
 }
 
 /// The command that cancels the booking of `host` which begins at the time in `text`.

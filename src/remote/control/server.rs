@@ -352,6 +352,7 @@ impl ControlServer {
             Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.restart_check)()),
             Query::Templates => serde_json::to_value(&published.templates),
+            Query::WakeOrder => serde_json::to_value(&published.wake_order),
             Query::StoppedGuests => serde_json::to_value(&published.stopped),
             Query::Zone => {
                 let zone = published.policy.as_ref().and_then(|policy| policy.zone());
