@@ -671,6 +671,13 @@ impl HostRecord {
         self.undo_log.note(command, replaces, lease_commands.chain(pause_commands).collect());
     }
 
+    /// The named ends of its pauses and bookings to be off, with the latest that have run out.
+    pub fn ends_of_times_off(&self) -> impl Iterator<Item = Timestamp> {
+        let bookings = self.off_bookings.iter().map(|booking| booking.until);
+        let pauses = self.pauses.iter().filter_map(|pause| pause.until);
+        bookings.chain(pauses).chain(self.last_booked_off).chain(self.last_timed_pause)
+    }
+
     fn resume_schedule(&mut self, at: Timestamp, only: Option<&PausedBy>) {
         let ends = |pause: &mut Pause| only.is_none_or(|by| pause.by == *by);
         for pause in self.pauses.extract_if(.., ends) {

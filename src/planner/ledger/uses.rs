@@ -26,7 +26,7 @@ pub struct Uses {
     pub spikes: BTreeMap<Vmid, Timestamp>,
     /// When a lease for each guest last ended.
     pub lease_ends: BTreeMap<Vmid, Timestamp>,
-    /// When the schedule of each host that is on was resumed after a pause.
+    /// When the schedule of each host was resumed after a pause, since it last went off.
     pub resumed: BTreeMap<HostName, Timestamp>,
 }
 

@@ -79,9 +79,7 @@ fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWind
         return false;
     };
 
-    let bookings = record.off_bookings.iter().map(|booking| booking.until);
-    let pauses = record.pauses.iter().filter_map(|pause| pause.until);
-    bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause).any(|end| {
+    record.ends_of_times_off().any(|end| {
         window.opening.opens < end
             && end <= facts.now
             && is_remainder_too_short(end, closes, settings.min_on)

@@ -236,8 +236,15 @@ pub(crate) fn wanted_since(
     reasons: &[Reason],
 ) -> Option<Timestamp> {
     let since = reasons.iter().map(|reason| reason.since).min()?;
-    let will_be_on = is_on(facts, host) || wake_blocks::may_wake(facts, host, reasons).is_ok();
-    will_be_on.then_some(since)
+    if is_on(facts, host) {
+        return Some(since);
+    }
+    wake_blocks::may_wake(facts, host, reasons).ok()?;
+
+    // A window that was open all along counts only from when the host was no longer kept off.
+    let resumed = facts.ledger.uses.resumed.get(host).copied();
+    let ends = facts.ledger.host(host).ends_of_times_off().filter(|end| *end <= facts.now);
+    Some(ends.chain(resumed).fold(since, Timestamp::max))
 }
 
 fn is_on(facts: &Facts<'_>, host: &HostName) -> bool {
