@@ -130,6 +130,17 @@ pub fn mounts_of_guest<'a>(
         .collect()
 }
 
+/// The [`host_mounts`] that `server` or its guests serve to other hosts, each with such a host.
+pub fn mounts_served_at<'a>(
+    facts: &'a Facts<'_>,
+    server: &'a HostName,
+) -> impl Iterator<Item = (&'a String, &'a HostName)> {
+    let storages = facts.storage_servers.at(facts.seen, server).map(|found| &found.storage);
+    storages
+        .flat_map(|storage| hosts_that_mount(facts, storage).map(move |host| (storage, host)))
+        .filter(move |(_, host)| *host != server)
+}
+
 /// Whether a guest on `host` could use `storage`.
 pub fn is_available_to(facts: &Facts<'_>, storage: &str, host: &HostName) -> bool {
     match facts.seen.storage_configs().and_then(|configs| configs.get(storage)) {

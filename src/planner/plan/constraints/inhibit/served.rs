@@ -12,7 +12,7 @@ use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
 use super::{DrainPhase, must_go_off};
 use crate::facts::input::storage_servers::{StorageServer, is_pbs};
-use crate::facts::storages::served::{hosts_that_mount, is_available_to};
+use crate::facts::storages::served::{hosts_that_mount, is_available_to, mounts_served_at};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
@@ -190,13 +190,17 @@ pub fn hosts_that_need_mount<'a>(
 ) -> BTreeSet<&'a HostName> {
     // Two hosts that mount each other's shares would wait for each other for ever.
     let waits_for_host = |other: &HostName| {
-        let mut served = ctx.storage_servers.at(ctx.seen, other);
-        !ctx.wanted(other)
-            && served.any(|found| hosts_that_mount(ctx, &found.storage).any(|by| by == host))
+        !ctx.wanted(other) && mounts_served_at(ctx, other).any(|(_, by)| by == host)
+    };
+    // A host that is off for its test wake is back within minutes.
+    let is_on_or_coming = |other: &HostName| {
+        ctx.seen.is_member(other)
+            || ctx.being_woken.contains(other)
+            || ctx.ledger.test_wakes.contains_key(other)
     };
 
     hosts_that_mount(ctx, storage)
-        .filter(|by| *by != host && (ctx.seen.is_member(by) || ctx.being_woken.contains(*by)))
+        .filter(|by| *by != host && is_on_or_coming(by))
         .filter(|by| !must_go_off(ctx, host) && !waits_for_host(by))
         .collect()
 }
