@@ -42,6 +42,7 @@ pub const ROWS: &[Row] = &[
         "while {host} is off, no vote is spare. If {voter} reboots or fails, the HA watchdog resets the remaining hosts",
         "",
     ),
+    ("down/mount", "{by} has mounted {storage}, and cannot use it while {host} is off", ""),
     ("down/unknown", "spot cannot tell whether {host} is on; `spot doctor` shows why", ""),
     ("down/ends", "your request to keep {host} off ends at {until}", ""),
     ("down/then", "after that, {off}", ""),

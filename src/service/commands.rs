@@ -53,6 +53,7 @@ use spot_planner::facts::Facts;
 use spot_planner::facts::hosts::pools::suspension_warning;
 use spot_planner::facts::hosts::sender;
 use spot_planner::facts::leases::{active, requests};
+use spot_planner::facts::storages::served::mounts_served_at;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::status::CommandWant;
 use spot_policy::{HostSettings, Policy};
@@ -187,7 +188,9 @@ impl CommandContext<'_> {
             Command::Down { hosts, until, for_seconds, leave_others } => {
                 let end = self.requested_end(None, *until, *for_seconds)?;
                 self.for_each_host(hosts, |name, host| {
-                    self.down(name, host, end, requester, *leave_others)
+                    let mut accepted = self.down(name, host, end, requester, *leave_others)?;
+                    accepted.sentences.extend(self.mount_warnings(name, hosts));
+                    Ok(accepted)
                 })?
             }
             Command::Drain { host, leave_others } => self.drain(host, requester, *leave_others)?,
@@ -451,6 +454,20 @@ impl CommandContext<'_> {
         sentences
     }
 
+    /// The mounts outside PVE that lose their `server`, because a command does not wait for them.
+    /// The hosts that go off `together` with it lose none.
+    fn mount_warnings(&self, server: &HostName, together: &[HostName]) -> Vec<Text> {
+        if !self.seen.is_member(server) {
+            return Vec::new();
+        }
+        let Some(facts) = self.facts() else { return Vec::new() };
+
+        mounts_served_at(&facts, server)
+            .filter(|(_, by)| self.seen.is_member(by) && !together.contains(by))
+            .map(|(storage, by)| text!(REPLIES, "down/mount", host = server, storage, by))
+            .collect()
+    }
+
     fn test_wake(
         &self,
         name: &HostName,
@@ -498,6 +515,7 @@ impl CommandContext<'_> {
         let mut accepted = Accepted::recording(entry, sentence);
         accepted.sentences.extend(self.outage_warning(name, None, requester.confirmed)?);
         accepted.sentences.extend(self.zfs_warnings(name));
+        accepted.sentences.extend(self.mount_warnings(name, &[]));
         let card = self.seen.wake_card(name, &host.macs);
         accepted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
         Ok(accepted.with_follow_id(id))

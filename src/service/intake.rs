@@ -284,7 +284,7 @@ impl<S: Backend> Service<S> {
         if let Some(seen) = &self.last_observation {
             for Submission { command, .. } in &previews {
                 self.questions.extend(questions_to_refresh(command, seen));
-                self.questions.extend(awaited_card_report(command, seen));
+                self.questions.extend(awaited_reports(command, seen));
                 // PVE's report shows a guest up to ten seconds after its start.
                 for host in command.hosts_to_drain() {
                     if seen.is_member(host) && !seen.is_machine(host) {
@@ -331,7 +331,7 @@ impl<S: Backend> Service<S> {
         let effect = |host| {
             let mut effect =
                 CommandPreview::of(policy, seen, &ledger, now, (&previous_turn, &plan), host);
-            effect.reading_card = awaited_card_report(&submission.command, seen).is_some();
+            effect.reading_card = !awaited_reports(&submission.command, seen).is_empty();
             effect
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
@@ -425,19 +425,22 @@ struct StateAfterCommand {
     published: Published,
 }
 
-/// The question for the host's report, if the preview of a test wake has no fresh one. The owner
-/// may just have enabled Wake-on-LAN on the network card.
-fn awaited_card_report(command: &Command, seen: &Observation) -> Option<Question> {
+/// The reports that the preview of a test wake waits for. That of its host must be fresh, because
+/// the owner may just have enabled Wake-on-LAN on the network card. Those of the other hosts show
+/// whether they have mounted a share of it.
+fn awaited_reports(command: &Command, seen: &Observation) -> Vec<Question> {
     const CARD_IS_FRESH_FOR: std::time::Duration = std::time::Duration::from_secs(45);
-    let host = match command {
-        Command::Preview { of } => return awaited_card_report(of, seen),
-        Command::TestWake { host } => host,
-        _ => return None,
+    let tested = match command {
+        Command::Preview { of } => return awaited_reports(of, seen),
+        Command::TestWake { host } if seen.is_member(host) => host,
+        _ => return Vec::new(),
     };
 
-    let report = seen.report_question(host);
-    let is_fresh = seen.age(&report).is_some_and(|age| age <= CARD_IS_FRESH_FOR);
-    (seen.is_member(host) && !seen.is_machine(host) && !is_fresh).then_some(report)
+    let is_awaited = |host: &HostName| {
+        let age = seen.age(&seen.report_question(host));
+        age.is_none_or(|age| host == tested && age > CARD_IS_FRESH_FOR)
+    };
+    seen.members().into_iter().filter(is_awaited).map(|host| seen.report_question(&host)).collect()
 }
 
 /// The backups that will miss the hosts which a `down` switches off.

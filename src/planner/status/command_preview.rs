@@ -28,7 +28,7 @@ pub struct CommandPreview {
     /// them.
     #[serde(skip)]
     pub reasons: Vec<String>,
-    /// For a test wake: the report with the state of the network card is still being read.
+    /// For a test wake: the reports with the network card and the mounts are still being read.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reading_card: bool,
 }
