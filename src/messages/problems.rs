@@ -247,6 +247,12 @@ impl BlockCode {
         self.has(Flag::Retried)
     }
 
+    /// Whether a host stays on because other hosts or their guests use it.
+    pub fn serves_others(&self) -> bool {
+        use BlockCode::{GuestNeeded, ServesGuests, StorageMounted};
+        matches!(self, GuestNeeded | ServesGuests | StorageMounted)
+    }
+
     pub fn is_lasting(&self) -> bool {
         self.has(Flag::Lasting)
     }

@@ -80,6 +80,11 @@ pub(super) const ROWS: &[Row] = &[
     ),
     ("busy", "{host} stays on for now: {with}", "spot continues when that is over"),
     ("busy/starting", "{host} is on, and not ready yet: {why}", "spot keeps checking"),
+    (
+        "busy/user_first",
+        "{host} goes off after {user}, which needs its storage or one of its guests",
+        "",
+    ),
     ("busy/shut", "{host} is being shut down or rebooted manually", ""),
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),
     (

@@ -118,7 +118,8 @@ impl Blocked {
     pub const UNREAD: &str = "unread";
     /// A value of `part`: the only tasks that keep the host on are open consoles.
     pub const CONSOLE: &str = "console";
-    /// A value of `part`: the guest only waits in line behind others in an ordinary start.
+    /// A value of `part`: the guest only waits in line behind others in an ordinary start, or the
+    /// host in an ordinary power-off.
     pub const IN_TURN: &str = "in_turn";
     /// A value of `part`: the guest runs, and its move waits only for a backup.
     pub const AFTER_BACKUP: &str = "after_backup";

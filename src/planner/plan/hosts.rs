@@ -8,6 +8,7 @@ mod hourly_limit;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
+mod servers_last;
 mod silent;
 pub(super) mod undone;
 mod unresponsive;

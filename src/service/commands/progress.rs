@@ -18,10 +18,11 @@ use std::time::Duration;
 
 use goal::GoalReached;
 use jiff::Timestamp;
-use spot_messages::{Text, about, phrase};
+use spot_messages::{BlockCode, Text, about, phrase};
 use spot_model::operation::InFlight;
 use spot_model::request::Move;
 use spot_model::{HostName, Observation, Question, Vmid};
+use spot_planner::facts::Blocked;
 use spot_planner::ledger::{Entry, Ledger, Pause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, GuestScope, Reason, ReasonSource};
@@ -239,6 +240,12 @@ impl ProgressTracker {
         host_is_idle: bool,
     ) -> Option<CommandView> {
         let (block, final_from) = turn.awaited_block(command, host_is_idle)?;
+        // The other host's power-off has limits of its own, and the block ends if it is given up.
+        if block.code == BlockCode::Busy && block.part.as_deref() == Some(Blocked::IN_TURN) {
+            let why = block.sentence.clone();
+            return Some(command.clone().with_state(turn.now, CommandState::UnderWay, why));
+        }
+
         let block_is_final = final_from <= turn.now;
         if !block_is_final {
             self.schedule_turn(final_from);

@@ -11,7 +11,7 @@ pub(in crate::plan) mod backups;
 pub(in crate::plan) mod ceph;
 mod ha;
 mod replication;
-pub(super) mod served;
+pub(in crate::plan) mod served;
 pub(in crate::plan) mod tasks;
 #[cfg(test)]
 mod tests;

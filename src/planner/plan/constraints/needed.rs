@@ -294,6 +294,25 @@ pub fn mounts_in_use<'c>(
     ctx.storage_servers.in_guest(server.vmid).flat_map(with_hosts).collect()
 }
 
+/// Whether a guest or a storage of `host` may be needed on another one of `hosts`.
+pub fn is_needed_by_others(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    hosts: &BTreeSet<HostName>,
+) -> bool {
+    let is_on_another = |user: Guest<'_>| user.host != *host && hosts.contains(&user.host);
+    let has_needed_guest = ctx.running_on(host).any(|guest| {
+        !mounts_in_use(ctx, guest).is_empty() || active_users(ctx, guest.vmid).any(is_on_another)
+    });
+
+    let is_used = |storage: &str| {
+        let mut users =
+            ctx.guests().filter(|user| is_on_another(*user) && may_be_running(ctx, *user));
+        users.any(|user| ctx.storages_of(user).is_some_and(|used| used.in_use.contains(storage)))
+    };
+    has_needed_guest || ctx.storage_servers.on_host(host).any(|found| is_used(&found.storage))
+}
+
 /// `why` continues a sentence about the guest: `is needed by guest 141`.
 fn still_needed(guest: Guest<'_>, interruption: Interruption, why: String) -> Blocked {
     match interruption {

@@ -12,19 +12,20 @@
 //! **Does not know:** the quorum state that the members report. It plans with the votes in
 //! corosync.conf.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_messages::phrase;
+use spot_messages::{BlockCode, phrase};
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, BackupJob, HookPoint, HookRun, HostName, Question, Vmid};
 use spot_policy::HostSettings;
 
-use super::ceph_order;
 use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::{may_drain_again, may_evict_again};
+use super::{ceph_order, servers_last};
 use crate::facts::guests::hook_scripts;
 use crate::facts::hosts::wake_card;
 use crate::facts::power_cycle::end_of_min_on;
@@ -33,9 +34,9 @@ use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
+use crate::plan::constraints::inhibit::served::served_verdicts;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
-use crate::plan::constraints::needed::{active_users, mounts_in_use};
-use crate::plan::constraints::out_of_reach::may_be_running;
+use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::constraints::votes::votes_suffice;
 use crate::plan::constraints::{machines, server_search, wakeable};
@@ -200,21 +201,6 @@ fn try_joint_sleep(
     Some(able)
 }
 
-/// Whether a guest or a storage of `host` may be needed on another one of `hosts`.
-fn is_needed_by_others(ctx: &PlanContext<'_>, host: &HostName, hosts: &BTreeSet<HostName>) -> bool {
-    let is_on_another = |user: Guest<'_>| user.host != *host && hosts.contains(&user.host);
-    let has_needed_guest = ctx.running_on(host).any(|guest| {
-        !mounts_in_use(ctx, guest).is_empty() || active_users(ctx, guest.vmid).any(is_on_another)
-    });
-
-    let is_used = |storage: &str| {
-        let mut users =
-            ctx.guests().filter(|user| is_on_another(*user) && may_be_running(ctx, *user));
-        users.any(|user| ctx.storages_of(user).is_some_and(|used| used.in_use.contains(storage)))
-    };
-    has_needed_guest || ctx.storage_servers.on_host(host).any(|found| is_used(&found.storage))
-}
-
 /// What a host without a reason to be on does in this turn.
 enum PowerOffStep {
     /// It makes progress, or its answers are on their way.
@@ -249,12 +235,19 @@ fn next_step(
         .and_then(|()| below_hourly_limit(ctx, host))
         .and_then(|()| members_answer(ctx, host));
     if let Err(blocker) = verdict {
+        // `min_on` does not explain a host that others need, and its remedy would cut them off.
+        let is_min_on = blocker.blocked().is_some_and(|block| block.code == BlockCode::MinOn);
+        let need = if is_min_on { need_of_others(ctx, reservations, host, settings) } else { None };
+        return (StageOutput::objections([&need.unwrap_or(blocker)]), PowerOffStep::Waits);
+    }
+
+    let mut reservations_with_drain = reservations.clone();
+    let drain = drain(ctx, &mut reservations_with_drain, host);
+    if let Err(blocker) = servers_last::is_next(ctx, host, going) {
         return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
 
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
-    let mut reservations_with_drain = reservations.clone();
-    let drain = drain(ctx, &mut reservations_with_drain, host);
     if drain.requests.is_none() && !drain.objections.is_empty() {
         let guest_stays =
             ctx.drained_by_command(host) || drain.objections.iter().any(Blocker::is_lasting);
@@ -284,6 +277,26 @@ fn next_step(
         StageOutput::moving(Move::PowerOff(host.clone()), because, vec![request])
     };
     (output, PowerOffStep::Goes)
+}
+
+/// What other hosts or their guests need `host` for, as far as that is known.
+fn need_of_others(
+    ctx: &PlanContext<'_>,
+    reservations: &Reservations,
+    host: &HostName,
+    settings: &HostSettings,
+) -> Option<Blocker> {
+    let mut objections = Vec::new();
+    if is_needed_by_others(ctx, host, &ctx.desired.keys().cloned().collect()) {
+        objections = drain(&ctx.cached(), &mut reservations.clone(), host).objections;
+    }
+    let served = served_verdicts(&ctx.cached_only(), host, settings, DrainPhase::Pending);
+    objections.extend(served.into_iter().filter_map(Result::err));
+
+    objections.into_iter().find(|objection| {
+        objection.is_lasting()
+            && objection.blocked().is_some_and(|block| block.code.serves_others())
+    })
 }
 
 fn step_during_hook(host: &HostName, run: &HookRun) -> (StageOutput, PowerOffStep) {
@@ -421,8 +434,8 @@ fn should_be_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState)
     desired.wants(ctx.ledger.host(host)) == Some(Wants::Off)
 }
 
-/// Hosts that are on and should be off: those already on their way first, then the most expensive
-/// tier.
+/// Hosts that are on and should be off: those already on their way first, then the users of a server
+/// that is sent off, then the most expensive tier.
 fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
     let mut hosts: Vec<&HostName> = ctx
         .desired
@@ -432,9 +445,11 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
         .filter(|host| ctx.seen.is_member(host))
         .collect();
 
-    hosts.sort_by_key(|host| {
+    let unsorted = hosts.clone();
+    hosts.sort_by_cached_key(|host| {
         let is_drained = ceph_order::is_drained_already(ctx, host);
-        (!ctx.is_leaving(host), !is_drained, std::cmp::Reverse((ctx.tier(host), (*host).clone())))
+        let rank = servers_last::rank(ctx, host, &unsorted);
+        (!ctx.is_leaving(host), !is_drained, Reverse((rank, ctx.tier(host), *host)))
     });
     hosts.into_iter().cloned().collect()
 }

@@ -19,7 +19,7 @@ use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
 
 /// One verdict for each check of what `host` provides to others.
-pub(super) fn served_verdicts(
+pub fn served_verdicts(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &HostSettings,
