@@ -1,11 +1,15 @@
 //! The hosts that need a storage or a guest of another host, and how sure that is.
 
+use std::collections::BTreeSet;
+
 use spot_model::HostName;
 
 use crate::facts::Guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::served;
+use crate::facts::storages::served::{mounts_served_at, served};
+use crate::plan::constraints::inhibit::must_go_off;
+use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on};
 use crate::reasons::storage::needed_since;
@@ -25,6 +29,8 @@ pub struct User {
     pub possible: Need,
     /// A pause of the server takes priority over what the host needs until its next power-off.
     pub is_overruled: bool,
+    /// The server goes off although the host is on: it was sent off, and only a mount needs it.
+    pub is_cut_off: bool,
 }
 
 impl User {
@@ -32,7 +38,11 @@ impl User {
         // A host that is still being woken counts from the moment at which it joins the cluster.
         let since = needed_since(ctx, server, host, Some(ctx.now)).unwrap_or(ctx.now);
         let is_overruled = pause_against(ctx, server, Wish::demand(since)).is_some();
-        User { host: host.clone(), certain: need, possible: need, is_overruled }
+        let is_cut_off = is_overruled
+            && must_go_off(ctx, server)
+            && mounts_served_at(ctx, server).any(|(_, by)| by == host)
+            && !is_needed_by_others(ctx, server, &BTreeSet::from([host.clone()]));
+        User { host: host.clone(), certain: need, possible: need, is_overruled, is_cut_off }
     }
 }
 

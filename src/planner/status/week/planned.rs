@@ -437,7 +437,9 @@ impl<'p> Outlook<'p> {
                 };
 
                 let claim = |times, wakes| OnClaim::new(times, OnKind::Guests, &sentence, wakes);
-                claims.push(claim(from..until, Wakes::Never));
+                if !(is_present_run && user.is_cut_off) {
+                    claims.push(claim(from..until, Wakes::Never));
+                }
                 // Quiet hours delay the wake of a host for a storage, but not that of a machine.
                 let wakes =
                     if assumption.is_hindered { Wakes::OutsideQuietHours } else { Wakes::Always };
