@@ -153,6 +153,13 @@ impl HostView {
         self.state == StateCode::On && self.desired == Some(Wants::Off)
     }
 
+    /// Whether it has no reason of its own, and is on because other hosts or their guests use it.
+    /// Screens then say neither that nothing needs it, nor that it should be off.
+    pub fn is_on_for_others(&self) -> bool {
+        self.reasons.iter().all(|reason| reason.code == ReasonCode::Nothing)
+            && self.main_block().is_some_and(|block| block.code.serves_others())
+    }
+
     /// Whether it is off or lost although it should be on, and is not being woken.
     pub fn should_be_on(&self) -> bool {
         self.state.is_down() && !self.is_in_transition() && self.desired == Some(Wants::On)

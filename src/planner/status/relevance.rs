@@ -17,7 +17,8 @@ impl HostView {
     pub fn relevant_reasons(&self) -> impl Iterator<Item = &ReasonView> {
         self.reasons.iter().filter(|reason| {
             let is_needless = (reason.code == ReasonCode::FoundOn && self.is_outlasted(reason))
-                || self.has_longer_request(reason);
+                || self.has_longer_request(reason)
+                || self.is_on_for_others();
             // A `spot down` does not keep a host off that reboots.
             let is_premature = reason.code == ReasonCode::LeaseRest && self.may_be_rebooting;
             !is_needless

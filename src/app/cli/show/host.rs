@@ -49,7 +49,7 @@ fn headline(console: &Console, why: &WhyView) -> String {
         Some(at) => format!("has been {state} since {}", console.when(at)),
         None => format!("is {state}"),
     };
-    let but = if host.should_be_off() {
+    let but = if host.should_be_off() && !host.is_on_for_others() {
         ", but should be off"
     } else if host.should_be_on() {
         ", but should be on"
@@ -129,6 +129,7 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
     });
 
     match obstacle(console, host, problems) {
+        Some(obstacle) if host.is_on_for_others() => lines.push(obstacle),
         // A reason to be off does not explain why a host is on, so it is introduced.
         Some(obstacle) => {
             lines.push(obstacle);
@@ -322,7 +323,7 @@ pub(super) fn state(console: &Console, host: &HostView) -> String {
 
 /// The desired state of a host, if it differs from the present one.
 pub(super) fn desired_suffix(host: &HostView) -> &'static str {
-    if host.should_be_off() {
+    if host.should_be_off() && !host.is_on_for_others() {
         ", should be off"
     } else if host.should_be_on() {
         ", should be on"
