@@ -171,7 +171,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         if let Some(why) = why_it_stays_on(agenda, host) {
             let mut sentence = console.localised(&escaped(why));
             if !Text::from(why).names(host.as_str()) {
-                sentence = format!("it stays on, because {sentence}");
+                sentence = format!("it will be kept on, because {sentence}");
             }
             out += &console.paragraph("  ", "    ", &sentence);
         }
@@ -528,7 +528,7 @@ policies:
         agenda.hours.push(HostHours { host: "host2".into(), periods });
 
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
-        assert!(drawn.contains("it stays on, because guest 130 cannot leave"), "{drawn}");
+        assert!(drawn.contains("it will be kept on, because guest 130 cannot leave"), "{drawn}");
     }
 
     #[test]

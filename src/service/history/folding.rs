@@ -58,6 +58,8 @@ struct Folding<'e> {
     guest_commands: BTreeMap<Vmid, &'e EntryView>,
     /// The last report of each block that has not been lifted.
     blocks: BTreeMap<BlockKey, &'e EntryView>,
+    /// The blocks that are shown as delaying the power-off of each host, since it last went off.
+    power_off_waits: BTreeMap<HostName, Vec<&'e EntryView>>,
 }
 
 #[derive(Clone, Copy)]
@@ -96,6 +98,9 @@ impl<'e> Folding<'e> {
         if !is_step(entry) {
             self.keep(view);
         }
+        if let Entry::HostLeft { host, .. } = entry {
+            self.power_off_waits.remove(host);
+        }
 
         match entry {
             _ if is_command(entry) => self.command(view),
@@ -105,7 +110,7 @@ impl<'e> Folding<'e> {
                 self.reword(view, operation.unfinished());
                 self.operations.insert(*id, operation);
                 if let Move::Wake(host) = purpose {
-                    self.cancelled_wakes.remove(host);
+                    self.wake_begun(host);
                 }
             }
             Entry::QuorumChecked { id, quorum, .. } => self.quorum_checked(view, *id, *quorum),
@@ -146,6 +151,7 @@ impl<'e> Folding<'e> {
                     && !self.is_being_woken(host)
                 {
                     self.reword(view, format!("the power-off of {host} waits: {sentence}"));
+                    self.power_off_waits.entry(host.clone()).or_default().push(view);
                 }
                 self.blocks.insert(block_key(code, view), view);
             }
@@ -177,6 +183,15 @@ impl<'e> Folding<'e> {
 
     fn operation(&self, is_wanted: impl Fn(&Move) -> bool) -> Option<OpenOperation<'e>> {
         self.operations.values().rfind(|operation| is_wanted(operation.purpose)).copied()
+    }
+
+    fn wake_begun(&mut self, host: &HostName) {
+        self.cancelled_wakes.remove(host);
+
+        // The host was off, so these blocks have delayed its wake and not a power-off.
+        for block in self.power_off_waits.remove(host).unwrap_or_default() {
+            self.reword(block, block.sentence.clone());
+        }
     }
 
     fn is_being_woken(&self, host: &HostName) -> bool {

@@ -189,8 +189,10 @@ fn await_ready(
     output
 }
 
+/// A test wake comes first: without it, the host would not have been off.
 fn first_reason(desired: &DesiredState) -> String {
-    desired.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
+    let test = desired.reasons.iter().find(|reason| reason.source == ReasonSource::TestWake);
+    test.or(desired.reasons.first()).map(|reason| reason.sentence.clone()).unwrap_or_default()
 }
 
 /// The host is on but outside the cluster, so packets do not help. Its operation ends without a
