@@ -8,6 +8,7 @@ mod everyday;
 mod guesses;
 mod history;
 mod manual;
+mod mounts;
 mod pve_messages;
 mod requests;
 mod scene;
