@@ -58,6 +58,7 @@ use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::status::CommandWant;
 use spot_policy::{HostSettings, Policy};
 pub(super) use times::CommandForecast;
+use times::TimeOff;
 
 use super::{Command, CommandReply, GuestRef};
 
@@ -455,15 +456,20 @@ impl CommandContext<'_> {
     }
 
     /// The mounts outside PVE that lose their `server`, because a command does not wait for them.
-    /// The hosts that go off `together` with it lose none.
+    /// A host that is sent off `together` with it loses none, unless it has to stay on.
     fn mount_warnings(&self, server: &HostName, together: &[HostName]) -> Vec<Text> {
         if !self.seen.is_member(server) {
             return Vec::new();
         }
         let Some(facts) = self.facts() else { return Vec::new() };
 
+        let goes_first = |host: &HostName| {
+            let time_off = self.forecast.and_then(|after| after.time_off(host, self.now.civil));
+            together.contains(host)
+                && matches!(time_off, None | Some(TimeOff::Planned { begins: None, .. }))
+        };
         mounts_served_at(&facts, server)
-            .filter(|(_, by)| self.seen.is_member(by) && !together.contains(by))
+            .filter(|(_, by)| self.seen.is_member(by) && !goes_first(by))
             .map(|(storage, by)| text!(REPLIES, "down/mount", host = server, storage, by))
             .collect()
     }

@@ -82,8 +82,13 @@ pub(super) const ROWS: &[Row] = &[
     ("busy/starting", "{host} is on, and not ready yet: {why}", "spot keeps checking"),
     (
         "busy/user_first",
-        "{host} goes off after {user}, which needs its storage or one of its guests",
+        "{host} turns off after {user}, because {user} uses a storage or guest on {host}",
         "",
+    ),
+    (
+        "busy/user_stays",
+        "{host} turns off after {user}, which uses a storage or guest on {host} and cannot turn off yet",
+        "`spot why {user}` shows what keeps it on",
     ),
     ("busy/shut", "{host} is being shut down or rebooted manually", ""),
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),

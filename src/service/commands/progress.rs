@@ -240,8 +240,10 @@ impl ProgressTracker {
         host_is_idle: bool,
     ) -> Option<CommandView> {
         let (block, final_from) = turn.awaited_block(command, host_is_idle)?;
-        // The other host's power-off has limits of its own, and the block ends if it is given up.
-        if block.code == BlockCode::Busy && block.part.as_deref() == Some(Blocked::IN_TURN) {
+        // The power-off of another host is progress, although nothing happens on this one.
+        let is_in_turn =
+            block.code == BlockCode::Busy && block.part.as_deref() == Some(Blocked::IN_TURN);
+        if is_in_turn && turn.now < command.since + COMMAND_TIMEOUT {
             let why = block.sentence.clone();
             return Some(command.clone().with_state(turn.now, CommandState::UnderWay, why));
         }

@@ -72,6 +72,20 @@ fn the_nas_stops_last_and_starts_first_for_a_command_with_both_hosts() {
 }
 
 #[test]
+fn the_nas_waits_for_a_user_that_cannot_turn_off_yet() {
+    let events = "events:
+  - { at: Mon 17:10, test-wake: host2, yes: true }
+  - { at: Mon 17:39, task: { host: host2, kind: aptupdate, for: 15m } }";
+    let mut scene = Scene::start(&format!("{HOME}begins: Mon 17:00\n{events}\nends: Mon 23:00"));
+    scene.at("Mon 17:40", "a task runs on host2");
+    scene.spot("down host2 host3");
+
+    scene.at("Mon 18:10", "the task has ended");
+    scene.spot("history --since 17:40");
+    scene.matches("mount-user-stays");
+}
+
+#[test]
 fn the_nas_is_woken_for_a_host_that_is_released_alone() {
     let mut scene = Scene::start(&format!("{HOME}begins: Mon 17:00\nends: Mon 23:00"));
     scene.at("Mon 17:20", "no host has been off yet, so the mount is not known");

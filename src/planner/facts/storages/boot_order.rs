@@ -26,14 +26,6 @@ pub fn awaited_by(facts: &Facts<'_>, host: &HostName) -> BTreeSet<Server> {
     servers
 }
 
-/// The place of `host` in the order in which hosts are woken. A host has a higher one than those
-/// that it waits for.
-pub fn boot_rank(facts: &Facts<'_>, host: &HostName) -> usize {
-    let mut before = hosts_before(facts, host);
-    before.remove(host);
-    before.len()
-}
-
 /// The hosts that `host` needs at its boot, itself or through others.
 pub fn hosts_before(facts: &Facts<'_>, host: &HostName) -> BTreeSet<HostName> {
     let mut found = BTreeSet::new();

@@ -12,7 +12,6 @@
 //! **Does not know:** the quorum state that the members report. It plans with the votes in
 //! corosync.conf.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -243,7 +242,9 @@ fn next_step(
 
     let mut reservations_with_drain = reservations.clone();
     let drain = drain(ctx, &mut reservations_with_drain, host);
-    if let Err(blocker) = servers_last::is_next(ctx, host, going) {
+    let has_own_obstacle =
+        drain.objections.iter().any(|objection| objection.is_lasting() && !is_need(objection));
+    if !has_own_obstacle && let Err(blocker) = servers_last::is_next(ctx, host) {
         return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
 
@@ -293,10 +294,11 @@ fn need_of_others(
     let served = served_verdicts(&ctx.cached_only(), host, settings, DrainPhase::Pending);
     objections.extend(served.into_iter().filter_map(Result::err));
 
-    objections.into_iter().find(|objection| {
-        objection.is_lasting()
-            && objection.blocked().is_some_and(|block| block.code.serves_others())
-    })
+    objections.into_iter().find(|objection| objection.is_lasting() && is_need(objection))
+}
+
+fn is_need(objection: &Blocker) -> bool {
+    objection.blocked().is_some_and(|block| block.code.serves_others())
 }
 
 fn step_during_hook(host: &HostName, run: &HookRun) -> (StageOutput, PowerOffStep) {
@@ -434,8 +436,8 @@ fn should_be_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState)
     desired.wants(ctx.ledger.host(host)) == Some(Wants::Off)
 }
 
-/// Hosts that are on and should be off: those already on their way first, then the users of a server
-/// that is sent off, then the most expensive tier.
+/// Hosts that are on and should be off: those already on their way first, then the most expensive
+/// tier.
 fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
     let mut hosts: Vec<&HostName> = ctx
         .desired
@@ -445,11 +447,9 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
         .filter(|host| ctx.seen.is_member(host))
         .collect();
 
-    let unsorted = hosts.clone();
-    hosts.sort_by_cached_key(|host| {
+    hosts.sort_by_key(|host| {
         let is_drained = ceph_order::is_drained_already(ctx, host);
-        let rank = servers_last::rank(ctx, host, &unsorted);
-        (!ctx.is_leaving(host), !is_drained, Reverse((rank, ctx.tier(host), *host)))
+        (!ctx.is_leaving(host), !is_drained, std::cmp::Reverse((ctx.tier(host), (*host).clone())))
     });
     hosts.into_iter().cloned().collect()
 }

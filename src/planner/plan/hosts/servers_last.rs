@@ -1,4 +1,4 @@
-//! A server that is sent off by a command goes after those of its users that go off too.
+//! A server that is sent off by a command goes after those of its users that are to go off too.
 //!
 //! A mount from fstab does not keep such a server on. But a host that loses the mount while it shuts
 //! down may lose what it has not written yet, and waits for minutes to unmount it.
@@ -8,36 +8,52 @@ use std::collections::BTreeSet;
 use spot_model::HostName;
 
 use crate::facts::priority::outage;
-use crate::facts::storages::boot_order::{boot_rank, hosts_before};
+use crate::facts::storages::boot_order::hosts_before;
 use crate::facts::{Blocked, PlanResult, blocked};
+use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::context::PlanContext;
 
-/// Of the `hosts` that should be off, those with a higher rank are planned first.
-pub fn rank(ctx: &PlanContext<'_>, host: &HostName, hosts: &[&HostName]) -> usize {
-    if hosts.iter().any(|other| lets_users_go_first(ctx, other)) { boot_rank(ctx, host) } else { 0 }
-}
-
-/// Blocks while a host that needs `server` is `going` off.
-pub fn is_next(ctx: &PlanContext<'_>, server: &HostName, going: &BTreeSet<HostName>) -> PlanResult {
-    if !lets_users_go_first(ctx, server) {
+/// Blocks while a host that needs `server` is still on, but is going off or was sent off.
+pub fn is_next(ctx: &PlanContext<'_>, server: &HostName) -> PlanResult {
+    // Without a command the needs of the users decide the order, and a battery may not last for the
+    // wait. Once guests have stopped, it is too late.
+    if !must_go_off(ctx, server)
+        || outage::affecting(ctx, server, None).is_some()
+        || ctx.ledger.stopped_for_power_off(server).is_some()
+    {
         return Ok(());
     }
 
-    // A host that waits for the guests of `server` to stop cannot go first.
-    let waits_for_server = |user| is_needed_by_others(ctx, user, &BTreeSet::from([server.clone()]));
-    let first = going
-        .iter()
-        .find(|user| hosts_before(ctx, user).contains(server) && !waits_for_server(user));
-    let Some(user) = first else { return Ok(()) };
-    blocked!("busy/user_first", host = server, user).part(&Blocked::IN_TURN).temporary()
+    let mut others = ctx.desired.keys().filter(|host| *host != server);
+    let Some(user) = others.find(|host| is_to_go_off(ctx, host) && goes_before(ctx, host, server))
+    else {
+        return Ok(());
+    };
+
+    let is_held_up = !ctx.ledger.has_begun_power_off(user)
+        && ctx
+            .ledger
+            .blocked
+            .keys()
+            .any(|key| key.host.as_ref() == Some(user) && key.code.keeps_on());
+    if is_held_up {
+        blocked!("busy/user_stays", host = server, user).temporary()
+    } else {
+        blocked!("busy/user_first", host = server, user).part(&Blocked::IN_TURN).temporary()
+    }
 }
 
-/// Without a command the needs of the users decide the order, and a battery may not last for the
-/// wait. Once guests have stopped, it is too late.
-fn lets_users_go_first(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let record = ctx.ledger.host(host);
-    ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record))
-        && ctx.ledger.stopped_for_power_off(host).is_none()
-        && outage::affecting(ctx, host, None).is_none()
+fn is_to_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.seen.is_member(host)
+        && !ctx.wanted(host)
+        && !ctx.left_alone(host)
+        && (must_go_off(ctx, host) || ctx.ledger.has_begun_power_off(host))
+}
+
+/// Whether `user` needs `server`. Hosts that need each other do not wait for each other.
+fn goes_before(ctx: &PlanContext<'_>, user: &HostName, server: &HostName) -> bool {
+    hosts_before(ctx, user).contains(server)
+        && !hosts_before(ctx, server).contains(user)
+        && !is_needed_by_others(ctx, user, &BTreeSet::from([server.clone()]))
 }

@@ -607,7 +607,7 @@ components:
             required: [host, guests, needed]
             properties:
               host: { type: string }
-              reading_card: { description: "For a test wake: the state of the network card is still being read, so ask again.", type: boolean }
+              reading_card: { description: "For a test wake: the network card or the mounts of other hosts are still being read, so ask again.", type: boolean }
               needed: { description: What keeps the host on for now., type: array, items: { type: string } }
               guests:
                 type: array
