@@ -212,6 +212,20 @@ pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
     }
 }
 
+/// Whether a backup job of a guest would fail on the [`target`], which lacks the job's storage.
+pub(super) fn loses_backup_on_target(home: &Home, vmid: Vmid) -> bool {
+    let seen = &home.findings.seen;
+    let Some(target) = target(home) else { return false };
+    let pool = seen.guests[&vmid].pool.as_deref();
+
+    home.findings
+        .backups()
+        .iter()
+        .filter(|job| job.covers(target, vmid, pool))
+        .filter_map(|job| seen.storage_configs()?.get(job.storage.as_ref()?))
+        .any(|storage| !storage.is_for(target))
+}
+
 /// A warning if the guests that are moved for good do not fit their new host together.
 pub(super) fn overfull(home: &Home, guests: &[StuckGuest]) -> Option<String> {
     let target = target(home)?;

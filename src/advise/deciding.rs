@@ -252,9 +252,10 @@ impl Deciding<'_> {
             None => &[MoveOnce],
         };
 
+        let may_move = may_move_for_good && !choices::loses_backup_on_target(self.home, guest.vmid);
         by_preference
             .iter()
-            .filter(|kind| may_move_for_good || **kind != MoveOnce)
+            .filter(|kind| may_move || **kind != MoveOnce)
             .find(|kind| guest.frees_host_by(**kind))
             .copied()
             .unwrap_or(Keep)

@@ -111,6 +111,25 @@ fn unasked_it_only_reads_and_stops_no_guest() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn no_guest_is_moved_away_from_the_storage_of_its_backups() {
+    let screen_if_on = |hosts: &str| {
+        let vault = format!("{{ name: vault, kind: dir, content: backup, hosts: [{hosts}] }}");
+        let world = without_gpu().replace("zfspool }]", &format!("zfspool }}, {vault}]"))
+            + "backups: [{ id: nightly, schedule: '03:00', storage: vault, vmid: '101' }]\n";
+        let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &[""]);
+        assert_eq!(code, 0, "{out}{err}");
+        out
+    };
+
+    let with_storage = screen_if_on("host1, host2");
+    assert!(with_storage.contains("Moves to host1 permanently."), "{with_storage}");
+    let without = screen_if_on("host2");
+    assert!(without.contains("Stays on for dns (101)."), "{without}");
+    assert!(!without.contains("would have failed"), "{without}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn the_written_policy_keeps_what_the_owner_said_and_saves_what_was_forecast() {
     let home = Home::without_policy(WORLD, SPEED);
     let old = "timezone: UTC

@@ -424,7 +424,7 @@ fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String>
 
     if week.failed_backups > 0 {
         remarks.push(format!(
-            "{} backups would have failed, because their storage was off.",
+            "{} backups would have failed, because their storage was off or is not set up for their host.",
             week.failed_backups
         ));
     }
