@@ -87,7 +87,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "busy/user_stays",
-        "{host} turns off after {user}, which uses a storage or guest on {host} and cannot turn off yet",
+        "{host} turns off after {user}, which needs it and cannot turn off yet",
         "`spot why {user}` shows what keeps it on",
     ),
     ("busy/shut", "{host} is being shut down or rebooted manually", ""),
