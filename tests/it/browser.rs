@@ -195,8 +195,10 @@ impl Browser {
         panic!("never said {text}: {}", shown.as_str().unwrap_or_default());
     }
 
-    /// A live update may remove the element between finding and clicking it.
+    /// The page may still be loading, and a live update may remove the element between finding and
+    /// clicking it.
     async fn click(&self, selector: &str) {
+        self.until(&format!("document.querySelector({})", json!(selector))).await;
         for _ in 0..10 {
             let element = self.client.find(Locator::Css(selector)).await.expect(selector);
             match element.click().await {
@@ -213,7 +215,6 @@ impl Browser {
 
     /// Presses a button of the page, and waits until its dialog has these words.
     async fn open_dialog(&self, button: &str, words: &str) {
-        self.until(&format!("document.querySelector(\"{button}\")")).await;
         self.click(button).await;
         self.dialog_says(words).await;
     }
