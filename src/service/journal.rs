@@ -21,7 +21,6 @@ mod replay;
 mod schema;
 mod timers;
 
-use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
@@ -29,7 +28,7 @@ pub use error::JournalError;
 pub use history::{ENTRIES_AT_MOST, HistoryFilter};
 use jiff::Timestamp;
 pub use lock::lock_conflict;
-use lock::{had_a_journal, lock};
+use lock::{Lock, had_a_journal, lock};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
@@ -94,7 +93,7 @@ pub struct StoredEntry {
 pub struct Journal {
     connection: Connection,
     /// Held while the journal is open for writing; `None` for readers and in memory.
-    lock: Option<File>,
+    lock: Option<Lock>,
     /// The path of the file as messages show it, or "memory".
     place: String,
     /// The device and inode of the file when it was opened for writing.

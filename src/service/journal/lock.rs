@@ -9,6 +9,18 @@ use spot_backend::state_files;
 
 use super::JournalError;
 
+/// The writer's hold on the lock file.
+pub(super) struct Lock(File);
+
+impl Drop for Lock {
+    /// Closing the file is not enough: a program that another thread is starting has a copy of it
+    /// until `exec`, and would keep the lock for that long.
+    fn drop(&mut self) {
+        // If this fails, the lock still ends with the last copy.
+        let _ = self.0.unlock();
+    }
+}
+
 /// The lock file beside the journal; it remains after the service has ended.
 fn lock_path(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
@@ -42,7 +54,7 @@ fn held_by(path: &Path, file: &mut File) -> JournalError {
 }
 
 /// Takes the lock file; the kernel releases it however the process ends.
-pub(super) fn lock(path: &Path) -> Result<File, JournalError> {
+pub(super) fn lock(path: &Path) -> Result<Lock, JournalError> {
     let lock_path = lock_path(path);
     let place = path.display().to_string();
     let mut file =
@@ -60,5 +72,23 @@ pub(super) fn lock(path: &Path) -> Result<File, JournalError> {
         write!(file, "{}", std::process::id())
     };
     write(&mut file).map_err(|fault| JournalError::unwritable(&place, &fault))?;
-    Ok(file)
+    Ok(Lock(file))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_that_is_being_started_does_not_keep_the_journal_locked() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("journal.db");
+        let held = lock(&path).unwrap();
+        let _inherited = held.0.try_clone().unwrap();
+        assert!(lock_conflict(&path).is_some());
+
+        drop(held);
+        assert!(lock_conflict(&path).is_none());
+        assert!(lock(&path).is_ok());
+    }
 }
