@@ -142,16 +142,17 @@ impl BlockCode {
             BackupRunning | ServesBackups => MINOR.with(&[KeepsOn, AwaitsTask, ExcusesSleep]),
             ReplicationRunning | TaskRunning => MINOR.with(&[KeepsOn, AwaitsTask]),
             BackupSoon => MINOR.with(&[KeepsOn, IntendedWait, ExcusesSleep]),
-            BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, Use, IntendedWait]),
+            BusyWhile => MINOR.with(&[KeepsOn, Use, IntendedWait]),
+            ServesGuests => MINOR.with(&[KeepsOn, Use, IntendedWait, ServesOthers]),
             Ceph => MINOR.with(&[KeepsOn, ExcusesSleep]),
             Ha | Unread => MINOR.with(&[KeepsOn]),
             Door | Evidence | FrozenUnknown | GuestCannotCome | GuestLocked | KnockUnread
             | Maintenance | NoOff | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost
             | Unwatched | WayUnknown => MINOR,
             GuestInUse => MINOR.with(&[IntendedWait]),
-            GuestNeeded => MINOR.with(&[KeepsOn, Use, Need, Lasting, IntendedWait]),
+            GuestNeeded => MINOR.with(&[KeepsOn, Use, Need, Lasting, IntendedWait, ServesOthers]),
             GuestStays => MINOR.with(&[KeepsOn, Use, Lasting]),
-            StorageMounted => MINOR.with(&[KeepsOn, Lasting]),
+            StorageMounted => MINOR.with(&[KeepsOn, Lasting, ServesOthers]),
             NeverTogether => MINOR.with(&[Limit]),
             NoMac => MINOR.with(&[Lasting]),
             OffOnBattery | StartsADay => MINOR.with(&[IntendedOff]),
@@ -247,10 +248,8 @@ impl BlockCode {
         self.has(Flag::Retried)
     }
 
-    /// Whether a host stays on because other hosts or their guests use it.
     pub fn serves_others(&self) -> bool {
-        use BlockCode::{GuestNeeded, ServesGuests, StorageMounted};
-        matches!(self, GuestNeeded | ServesGuests | StorageMounted)
+        self.has(Flag::ServesOthers)
     }
 
     pub fn is_lasting(&self) -> bool {
@@ -414,6 +413,8 @@ pub enum Flag {
     Limit,
     /// A guest goes on running because others need it, which is what the policy asks for.
     Need,
+    /// Its host stays on because other hosts or their guests use it.
+    ServesOthers,
     /// It follows a failure, and its `until` is the time of the next try.
     Retried,
     /// It does not end by waiting while nothing is in progress.
