@@ -123,11 +123,7 @@ pub fn mounts_of_guest<'a>(
     facts: &'a Facts<'_>,
     server: Guest<'_>,
 ) -> Vec<(&'a String, &'a HostName)> {
-    let storages = facts.storage_servers.in_guest(server.vmid);
-    storages
-        .flat_map(|storage| hosts_that_mount(facts, storage).map(move |host| (storage, host)))
-        .filter(|(_, host)| **host != server.host)
-        .collect()
+    mounts_elsewhere(facts, facts.storage_servers.in_guest(server.vmid), &server.host).collect()
 }
 
 /// The [`host_mounts`] that `server` or its guests serve to other hosts, each with such a host.
@@ -136,6 +132,15 @@ pub fn mounts_served_at<'a>(
     server: &'a HostName,
 ) -> impl Iterator<Item = (&'a String, &'a HostName)> {
     let storages = facts.storage_servers.at(facts.seen, server).map(|found| &found.storage);
+    mounts_elsewhere(facts, storages, server)
+}
+
+/// Each of these `storages` with each host but `server` that mounts it.
+fn mounts_elsewhere<'a>(
+    facts: &'a Facts<'_>,
+    storages: impl Iterator<Item = &'a String>,
+    server: &HostName,
+) -> impl Iterator<Item = (&'a String, &'a HostName)> {
     storages
         .flat_map(|storage| hosts_that_mount(facts, storage).map(move |host| (storage, host)))
         .filter(move |(_, host)| *host != server)
