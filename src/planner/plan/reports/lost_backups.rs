@@ -258,7 +258,7 @@ impl<'a> Run<'a> {
         let names_storage =
             self.job.storage.as_ref().is_some_and(|name| status.contains(&format!("'{name}'")));
         let late = if names_storage { servers.first() } else { None };
-        let server = down.or(late).filter(|_| status != TASK_DIED).cloned();
+        let server = if status == TASK_DIED { None } else { down.or(late).cloned() };
         let was_repeated_without_server =
             self.is_caught_up_on(&task.host) && down.is_some_and(|server| server.host != task.host);
         HostResult::Lost(LossKind::Failed { status, server, was_repeated_without_server })
