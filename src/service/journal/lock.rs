@@ -9,7 +9,7 @@ use spot_backend::state_files;
 
 use super::JournalError;
 
-/// The writer's hold on the lock file.
+/// The open lock file. Dropping it releases any lock that was taken on it.
 pub(super) struct Lock(File);
 
 impl Drop for Lock {
@@ -36,9 +36,9 @@ pub(super) fn had_a_journal(path: &Path) -> bool {
 /// [`JournalError::Locked`] while another process has the journal at `path` open for writing. This
 /// check releases the lock at once.
 pub fn lock_conflict(path: &Path) -> Option<JournalError> {
-    let mut file = File::open(lock_path(path)).ok()?;
-    match file.try_lock_shared() {
-        Err(TryLockError::WouldBlock) => Some(held_by(path, &mut file)),
+    let mut lock = Lock(File::open(lock_path(path)).ok()?);
+    match lock.0.try_lock_shared() {
+        Err(TryLockError::WouldBlock) => Some(held_by(path, &mut lock.0)),
         Ok(()) | Err(TryLockError::Error(_)) => None,
     }
 }
@@ -57,12 +57,13 @@ fn held_by(path: &Path, file: &mut File) -> JournalError {
 pub(super) fn lock(path: &Path) -> Result<Lock, JournalError> {
     let lock_path = lock_path(path);
     let place = path.display().to_string();
-    let mut file =
+    let file =
         state_files::open(&lock_path).map_err(|fault| JournalError::unwritable(&place, &fault))?;
+    let mut lock = Lock(file);
 
-    match file.try_lock() {
+    match lock.0.try_lock() {
         Ok(()) => {}
-        Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut file)),
+        Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut lock.0)),
         Err(TryLockError::Error(fault)) => return Err(JournalError::unwritable(&place, &fault)),
     }
 
@@ -71,8 +72,8 @@ pub(super) fn lock(path: &Path) -> Result<Lock, JournalError> {
         file.seek(SeekFrom::Start(0))?;
         write!(file, "{}", std::process::id())
     };
-    write(&mut file).map_err(|fault| JournalError::unwritable(&place, &fault))?;
-    Ok(Lock(file))
+    write(&mut lock.0).map_err(|fault| JournalError::unwritable(&place, &fault))?;
+    Ok(lock)
 }
 
 #[cfg(test)]
