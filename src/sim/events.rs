@@ -9,6 +9,7 @@ use spot_model::{HostName, Mac, Vmid};
 use super::file::CardSetting;
 use super::guests::HaRequested;
 use super::hardware::QuorumChange;
+use super::load::SetLoad;
 use super::power::Phase;
 use super::script::{BulkSelection, DeviceState, Event, Load, Subject};
 use super::task::{BulkAction, Caller, InjectedFailure, TaskAction};
@@ -92,6 +93,7 @@ impl World {
             Event::ResumeFails(guest) => self.damage_saved_state(*guest),
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
+                self.played.replications.insert(*guest, (self.now, lasting.0));
                 self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));
                 self.queue_after(lasting.0, QueuedEvent::Replicated(*guest));
             }
@@ -333,19 +335,19 @@ impl World {
     }
 
     fn set_load(&mut self, load: &Load) {
-        let Load { host, guest, cpu, memory, network, disk, bursts } = load;
+        let Load { host, guest, cpu, memory, network, received, disk, bursts } = load;
         if let Some(host) = host {
             let host = self.host_mut(host);
             host.cpu = cpu.map_or(host.cpu, |share| share.0);
             host.memory = memory.map_or(host.memory, |share| share.0);
+            host.network_rate = network.map_or(host.network_rate, |rate| rate.0);
         }
 
         if let Some(guest) = guest.and_then(|guest| self.guests.get_mut(&guest)) {
-            guest.cpu = cpu.map_or(guest.cpu, |share| share.0);
+            let rates = [*network, *received, *disk];
+            guest.load.set = SetLoad::of(*cpu, rates).or(guest.load.set);
             guest.memory = memory.map_or(guest.memory, |share| share.0);
-            guest.network_rate = network.map_or(guest.network_rate, |rate| rate.0);
-            guest.disk_rate = disk.map_or(guest.disk_rate, |rate| rate.0);
-            if cpu.is_some() || network.is_some() || disk.is_some() || bursts.is_some() {
+            if cpu.is_some() || rates.iter().any(Option::is_some) || bursts.is_some() {
                 guest.rhythm.bursts = bursts.map(|bursts| bursts.starting(self.now));
             }
             let vmid = guest.vmid;

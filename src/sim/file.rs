@@ -16,6 +16,7 @@ use spot_yaml::reader::complaint;
 use super::ceph_state::CephPoolFile;
 use super::habit::Habit;
 use super::interruptions::BackupMode;
+use super::load::IdleLoad;
 use super::qemu::QemuVersion;
 use super::rhythm::Spikes;
 use super::script::Scripted;
@@ -471,6 +472,9 @@ pub struct GuestFile {
     /// No token may see it.
     #[serde(default)]
     pub hidden: bool,
+    /// What it draws while it runs, unless a habit or a `load` replaces that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idle_load: Option<IdleLoad>,
     /// When people use the guest. If its `state` is `stopped`, they start it for each use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub habits: Vec<Habit>,

@@ -16,6 +16,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::habit::Routine;
+use super::load::{Draw, GuestLoad};
 use super::power::Host;
 use super::qemu::QemuVersion;
 use super::rhythm::Rhythm;
@@ -24,9 +25,6 @@ use super::world::{QueuedEvent, World};
 
 /// A host reports the usage of its guests more often than this, unless its pvestatd hangs.
 const MAX_REPORT_INTERVAL: Duration = Duration::from_secs(30);
-
-/// The share of its processors that an idle guest uses (recorded).
-pub(crate) const IDLE_CPU: f64 = 0.0111015205357642;
 
 /// Whether a guest runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,13 +83,9 @@ pub struct Guest {
     /// The QEMU version of the host on which the guest was started.
     pub qemu: QemuVersion,
     pub cores: u32,
-    /// The share of its processors that it uses.
-    pub(crate) cpu: f64,
     /// The share of its memory that its host counts as used.
     pub(crate) memory: f64,
-    /// What its network cards and disks carry, in bytes per second.
-    pub(crate) network_rate: u64,
-    pub(crate) disk_rate: u64,
+    pub(crate) load: GuestLoad,
     pub(crate) rhythm: Rhythm,
     pub(crate) disks: Vec<DiskFile>,
     pub(crate) onboot: bool,
@@ -153,7 +147,8 @@ pub(crate) struct GuestReport {
     pub status: &'static str,
     pub uptime: u64,
     /// Bytes since it started.
-    pub network: u64,
+    pub sent: u64,
+    pub received: u64,
     pub disk: u64,
 }
 
@@ -216,48 +211,48 @@ impl Guest {
         let from = last.map_or(self.since, |last| last.at);
         let passed = u64::try_from(now.duration_since(from).as_millis()).unwrap_or(0);
         let runs = self.run != GuestRunState::Stopped;
-        let counter = |before: fn(&GuestReport) -> u64, rate: u64| {
-            let rate = if self.load_pauses() { 0 } else { rate };
-            if runs { last.as_ref().map_or(0, before) + rate * passed / 1_000 } else { 0 }
+        let counter = |before: fn(&GuestReport) -> u64, rate: f64| {
+            if runs { last.as_ref().map_or(0, before) + rate as u64 * passed / 1_000 } else { 0 }
         };
+        let draw = self.draw();
 
         GuestReport {
             at: now,
             status: self.shown_state(now).word(),
             uptime: self.uptime_seconds(now),
-            network: counter(|last| last.network, self.network_rate),
-            disk: counter(|last| last.disk, self.disk_rate),
+            sent: counter(|last| last.sent, draw.sent),
+            received: counter(|last| last.received, draw.received),
+            disk: counter(|last| last.disk, draw.disk),
         }
+    }
+
+    /// What it draws now, while it has a process.
+    fn draw(&self) -> Draw {
+        if matches!(self.run, GuestRunState::Suspended | GuestRunState::Prelaunch) {
+            return Draw::default();
+        }
+        let draw = self.load.present(self.rhythm.between_bursts);
+        Draw { cpu: draw.cpu.max(self.rhythm.spike_cpu), ..draw }
     }
 
     /// The share of its processors that it uses now.
     pub(crate) fn cpu_share(&self) -> f64 {
-        if matches!(self.run, GuestRunState::Suspended | GuestRunState::Prelaunch) {
-            return 0.0;
-        }
-        let steady = if self.load_pauses() { IDLE_CPU.min(self.cpu) } else { self.cpu };
-        steady.max(self.rhythm.spike_cpu)
+        self.draw().cpu
     }
 
-    /// The guest's steady load, without spikes: the share of its processors, and the bytes per
-    /// second of network and disks. `None` while PVE cannot show the load, or if it comes in bursts
-    /// that are short or far apart.
-    pub fn lasting_load(&self, now: Timestamp) -> Option<(f64, u64)> {
+    /// The guest's steady load, without spikes. `None` while PVE cannot show the load, or if it
+    /// comes in bursts that are short or far apart.
+    pub fn lasting_load(&self, now: Timestamp) -> Option<Draw> {
         let is_reported =
             self.last_report.is_some_and(|report| now <= report.at + MAX_REPORT_INTERVAL);
         let is_easy_to_detect = self.rhythm.bursts.is_none_or(|bursts| bursts.is_easy_to_detect());
         let is_shown = is_reported && !self.hidden && self.lock.is_none();
-        (is_shown && is_easy_to_detect).then_some((self.cpu, self.network_rate + self.disk_rate))
+        (is_shown && is_easy_to_detect).then(|| self.load.steady())
     }
 
-    /// The bytes per second that it sends over the network while it has load.
-    pub fn sending_rate(&self) -> u64 {
-        self.network_rate
-    }
-
-    fn load_pauses(&self) -> bool {
-        matches!(self.run, GuestRunState::Suspended | GuestRunState::Prelaunch)
-            || self.rhythm.between_bursts
+    /// The `idle_load` of its file, or nothing.
+    pub fn idle_load(&self) -> Draw {
+        self.load.stated_idle()
     }
 
     /// `VM` or `CT`, as error texts write it.
@@ -343,10 +338,8 @@ impl Guest {
             architecture: host.architecture.clone(),
             qemu: host.qemu,
             cores: file.cores,
-            cpu: IDLE_CPU,
             memory: 1.0,
-            network_rate: 0,
-            disk_rate: 0,
+            load: GuestLoad::new(file.idle_load),
             rhythm: Rhythm::with_spikes(file.spikes),
             disks: file.disks.clone().unwrap_or_default(),
             onboot: file.onboot,

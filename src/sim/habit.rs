@@ -71,10 +71,6 @@ impl Habit {
             .then_some("`varies` is at most 12h")
     }
 
-    pub(crate) fn bytes_per_second(&self) -> u64 {
-        self.network.map_or(0, |rate| rate.0)
-    }
-
     /// The start and the end of the use on this date, if the habit occurs then.
     fn period_on(
         &self,

@@ -64,6 +64,7 @@
 //!     shutdown_seconds: 15
 //!     ha: started                  # managed by HA
 //!     hidden: false                # true: no token sees it
+//!     idle_load: { cpu: 12%, network: 40 kB/s }   # while nobody uses it; also received, disk
 //!     habits:                      # when people use it; also network, chance, varies, knocks
 //!       - { days: Mon-Fri, from: "08:00", for: 9h, cpu: 40% }
 //! qdevice: { algorithm: ffsplit, votes: 1, server: 10.0.0.9 }   # also lms, server_on, server_in
@@ -102,6 +103,7 @@ mod habit;
 pub mod hardware;
 mod interruptions;
 mod jobs;
+mod load;
 mod load_changes;
 mod machines;
 mod members;
@@ -110,6 +112,7 @@ mod mounts;
 mod needs;
 mod notations;
 mod pci;
+mod played;
 pub mod power;
 pub mod qemu;
 pub mod random_faults;
@@ -130,6 +133,7 @@ pub use devices::{BMC_USER, MemoryLink, PBS_TOKEN};
 pub use file::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS, WayFile};
 pub use habit::MissedUse;
 pub use hardware::{CorosyncReport, Hardware};
+pub use load::Draw;
 pub use machines::Machine;
 pub use memory::{Log, MemoryTransport, MemoryWaker, RequestLine};
 pub use power::{ApiState, Phase};

@@ -39,6 +39,8 @@ const FIRST_REPORT_AFTER_STARTALL: Duration = Duration::from_secs(5);
 const SYSTEM_STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// The interval of pvestatd.
 const REPORT_EVERY: Duration = Duration::from_secs(10);
+/// What an idle host sends to the other members.
+const COROSYNC_BYTES_PER_SECOND: u64 = 20_000;
 /// Packets to a lost host go unanswered for this long; then there is no route to it.
 const SILENT_AFTER_VANISHING: Duration = Duration::from_secs(40);
 /// How long a guest may take to stop before PVE's stopall kills it.
@@ -198,6 +200,8 @@ pub struct Host {
     pub(crate) ceph: Vec<String>,
     /// The shares of its processors and memory that the host itself uses.
     pub(crate) cpu: f64,
+    /// The bytes per second that it sends besides its guests.
+    pub(crate) network_rate: u64,
     pub(crate) memory: f64,
     /// When the HA agent last worked on a service here, in this boot.
     pub(crate) ha_busy_at: Option<Timestamp>,
@@ -300,6 +304,7 @@ impl Host {
             vzdump: file.vzdump.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
+            network_rate: COROSYNC_BYTES_PER_SECOND,
             memory: 0.0,
             ha_busy_at: None,
             fingerprint: invented_fingerprint(number),
@@ -774,8 +779,10 @@ impl World {
         host.reported_at = Some(now);
         host.reported_uptime = host.uptime_seconds(now);
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
+            guest.load.waver(guest.vmid, now);
             guest.last_report = Some(guest.report_at(now));
         }
+        self.record_report(name, now);
     }
 
     /// The QDevice server stops and starts with the host or guest it runs on.

@@ -49,11 +49,6 @@ impl Bursts {
         cycle_fault(self.every, self.lasting)
     }
 
-    /// The share of the time in which there is load.
-    pub(crate) fn duty(&self) -> f64 {
-        self.lasting.0.as_secs_f64() / self.every.0.as_secs_f64()
-    }
-
     pub(crate) fn starting(&self, first: Timestamp) -> Cycle {
         Cycle::new(first.as_second(), self.every, self.lasting)
     }
@@ -79,7 +74,7 @@ fn cycle_fault(every: Span, lasting: Span) -> Option<&'static str> {
 }
 
 /// Load that repeats, in Unix seconds.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Cycle {
     first: i64,
     every: i64,
@@ -95,6 +90,11 @@ impl Cycle {
     /// Whether a reading every half minute finds each burst, and the next one within five minutes.
     pub(crate) fn is_easy_to_detect(&self) -> bool {
         self.lasts >= 60 && self.every - self.lasts <= 240
+    }
+
+    /// The share of its busiest minute in which there is load.
+    pub(crate) fn share_of_busiest_minute(&self) -> f64 {
+        (self.lasts as f64 / self.every.min(60) as f64).min(1.0)
     }
 
     /// How far `at` is into its cycle.

@@ -479,9 +479,12 @@ pub struct Load {
     /// The share of a host's memory, or of the memory that a guest was given.
     #[serde(default)]
     pub memory: Option<Share>,
-    /// What the guest's network cards and disks carry.
+    /// What a guest sends over the network, or a host besides its guests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<Rate>,
+    /// What a guest receives over the network.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub received: Option<Rate>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk: Option<Rate>,
     /// The guest has this load only in bursts, the first of them now.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::Vmid;
 
-use super::guests::{GuestRunState, IDLE_CPU};
+use super::guests::GuestRunState;
 use super::habit::MissedUse;
 use super::script::{Event, Subject};
 use super::world::{QueuedEvent, World};
@@ -65,8 +65,10 @@ impl World {
         let wanted = present().next().is_some();
         let was_wanted = self.habits.in_use.contains(&vmid);
         if wanted || was_wanted {
-            guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
-            guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
+            let idle_cpu = guest.load.idle().cpu;
+            let rates = present().filter_map(|habit| habit.network).map(|rate| rate.0 as f64);
+            guest.load.set.cpu = present().map(|habit| habit.cpu.0.max(idle_cpu)).reduce(f64::max);
+            guest.load.set.sent = rates.reduce(|sum, rate| sum + rate);
             // Beside a steady use, bursts make no difference.
             let bursts: Option<Vec<_>> = occurrences
                 .iter()

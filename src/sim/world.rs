@@ -26,6 +26,7 @@ use super::habit::GuestUsage;
 use super::hardware::{ComputedQuorum, CorosyncReport, Hardware, QDeviceConfig};
 use super::jobs::Job;
 use super::machines::{ExternalDevices, MachineStage};
+use super::played::Played;
 use super::power::{Host, Phase, PowerStep};
 use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
@@ -54,6 +55,7 @@ pub struct World {
     pub(crate) devices: ExternalDevices,
     pub(crate) guests: BTreeMap<Vmid, Guest>,
     pub(crate) habits: GuestUsage,
+    pub(crate) played: Played,
     pub(crate) storages: BTreeMap<String, Storage>,
     pub(crate) tasks: BTreeMap<TaskId, Task>,
     pub(crate) tokens: BTreeMap<String, Token>,
@@ -228,6 +230,7 @@ impl World {
             devices: ExternalDevices::default(),
             guests: BTreeMap::new(),
             habits: GuestUsage::new(zone, file.seed, file.start - history),
+            played: Played::default(),
             storages: file.storages.iter().map(storage).collect(),
             tasks: BTreeMap::new(),
             tokens: Token::all(&file.tokens),
@@ -265,6 +268,8 @@ impl World {
 
         for guest in &file.guests {
             world.add_guest(guest);
+            let has_run = world.guests[&guest.vmid].run != GuestRunState::Stopped;
+            world.played.ran_before.insert(guest.vmid, has_run);
         }
         for host in &file.hosts {
             world.set_running(host);

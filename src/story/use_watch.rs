@@ -2,7 +2,8 @@
 //! the simulated cluster knows that it is in use.
 //!
 //! This is a second opinion, and shares no code with the planner. It objects only to clear cases:
-//! the use has gone on for long, the service could see it, and no limit can have been reached.
+//! the use has gone on for long, the service could see it, and no limit can have been reached. A
+//! default threshold counts from the guest's `idle_load`, and one of the policy from zero.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -24,8 +25,9 @@ const USE_DETECTION_TIME: Duration = Duration::from_mins(12);
 const BOOKED_AT_MOST: Duration = Duration::from_hours(6);
 const CPU_PERCENT: f64 = 10.0;
 const ONE_CORE_PERCENT: f64 = 90.0;
-const BYTES_PER_SECOND: u64 = 1_000_000;
-const SENT_BYTES_PER_SECOND: u64 = 30_000;
+const BYTES_PER_SECOND: f64 = 1e6;
+const SENT_BYTES_PER_SECOND: f64 = 30e3;
+const RECEIVED_BYTES_PER_SECOND: f64 = 200e3;
 
 /// The value of each signal's source, if it can be read.
 type Sources = BTreeMap<String, Option<SignalValues>>;
@@ -150,22 +152,27 @@ fn is_busy(
         None => CPU_PERCENT.min(ONE_CORE_PERCENT / f64::from(guest.cores)),
     };
     let has_defaults = settings.when.is_none();
+    let idle = guest.idle_load();
     let percent = match settings.cpu_percent {
         Some(Threshold::From(percent)) => Some(f64::from(percent)),
         Some(Threshold::Ignore) => None,
-        None => has_defaults.then_some(usual_percent),
+        None => has_defaults.then_some(idle.cpu * 100.0 + usual_percent),
     };
     let rate = |threshold, usual| match threshold {
-        Some(Threshold::From(spot_policy::BytesPerSecond(rate))) => Some(rate),
+        Some(Threshold::From(spot_policy::BytesPerSecond(rate))) => Some(rate as f64),
         Some(Threshold::Ignore) => None,
         None => has_defaults.then_some(usual),
     };
+    let traffic = rate(settings.traffic, idle.traffic() + BYTES_PER_SECOND);
+    let sent = rate(settings.sent, idle.sent + SENT_BYTES_PER_SECOND);
+    let received = (has_defaults && settings.traffic.is_none() && settings.sent.is_none())
+        .then_some(idle.received + RECEIVED_BYTES_PER_SECOND);
 
-    let loaded = guest.lasting_load(now).is_some_and(|(share, bytes_per_second)| {
-        percent.is_some_and(|percent| share * 100.0 > percent)
-            || rate(settings.traffic, BYTES_PER_SECOND).is_some_and(|rate| bytes_per_second > rate)
-            || rate(settings.sent, SENT_BYTES_PER_SECOND)
-                .is_some_and(|rate| guest.sending_rate() > rate)
+    let loaded = guest.lasting_load(now).is_some_and(|load| {
+        percent.is_some_and(|percent| load.cpu * 100.0 > percent)
+            || traffic.is_some_and(|rate| load.traffic() > rate)
+            || sent.is_some_and(|rate| load.sent > rate)
+            || received.is_some_and(|rate| load.received > rate)
     });
     signalled || loaded
 }

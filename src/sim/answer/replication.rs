@@ -11,7 +11,7 @@ use crate::world::World;
 /// The schedule of every job, and the time between two of its runs.
 const SCHEDULE: &str = "*/15";
 const RUNS_EVERY_SECONDS: i64 = 900;
-/// The last run of a job always began this long ago.
+/// The last run of a job began this long ago, unless the script has started one.
 const LAST_RUN_SECONDS_AGO: i64 = 300;
 /// After the boot of its target, a job keeps the error from the time before for this long.
 const FIRST_RUN_AFTER_SECONDS: u64 = 600;
@@ -78,7 +78,11 @@ fn configuration(world: &World, job: ReplicationJob<'_>) -> Value {
 fn state(world: &World, job: ReplicationJob<'_>) -> Value {
     let ReplicationJob { guest, target, .. } = job;
     let now = world.now().as_second();
-    let last_run = now - LAST_RUN_SECONDS_AGO;
+    let played = world.played.replications.get(&guest.vmid);
+    let (last_run, duration) = played
+        .map(|(began, takes)| (began.as_second(), takes.as_secs_f64()))
+        .filter(|(began, takes)| now < began + *takes as i64 + RUNS_EVERY_SECONDS)
+        .unwrap_or((now - LAST_RUN_SECONDS_AGO, 2.5));
     let has_synced = guest.replicated_to.contains(target);
 
     let mut state = configuration(world, job);
@@ -88,7 +92,7 @@ fn state(world: &World, job: ReplicationJob<'_>) -> Value {
     state["next_sync"] = json!(last_run + RUNS_EVERY_SECONDS);
     state["fail_count"] = json!(0);
     if has_synced {
-        state["duration"] = json!(2.5);
+        state["duration"] = json!(duration);
     }
 
     if let Some(failure) = last_failure(world, job) {
