@@ -9,12 +9,12 @@ use jiff::tz::TimeZone;
 use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{
-    Answer, Door, GuestConfiguration, Here, HostName, LocalVolume, Observation, Question, RunState,
-    StampedAnswer, Tier, Vmid, VolumeKind,
+    Answer, Door, GuestConfiguration, GuestHistory, GuestLoad, Here, HostName, LocalVolume,
+    Observation, Question, RunState, StampedAnswer, Tier, Vmid, VolumeKind,
 };
 use spot_planner::detect::complete_backup_jobs;
 use spot_planner::facts::GuestPhase;
-use spot_planner::facts::usage::load::Thresholds;
+use spot_planner::facts::usage::thresholds::Thresholds;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::immobile_guests::for_guest;
 use spot_planner::plan::{ImmobileGuest, plan_without_journal};
@@ -233,7 +233,7 @@ impl Home {
         self.findings
             .histories
             .values()
-            .filter_map(|samples| samples.last())
+            .filter_map(|history| history.steps.last())
             .map(|last| last.until)
             .max()
             .unwrap_or(self.now())
@@ -419,9 +419,10 @@ fn guest_uses(
     ledger: &Ledger,
     zone: &TimeZone,
 ) -> BTreeMap<Vmid, GuestUse> {
+    let unread = GuestHistory::default();
     let mut uses = BTreeMap::new();
     for (vmid, observed) in findings.seen.guests.iter().filter(|(_, observed)| !observed.template) {
-        let history = findings.histories.get(vmid).map(Vec::as_slice).unwrap_or_default();
+        let history = findings.histories.get(vmid).unwrap_or(&unread);
 
         // "Start at boot" starts a stopped guest with the first wake of its host.
         let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)
@@ -438,7 +439,11 @@ fn guest_uses(
             PresentState::OffWithHost
         };
 
-        let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
+        let known = history
+            .steps
+            .first()
+            .zip(history.steps.last())
+            .map(|(first, last)| first.from..last.until);
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
         let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed));
         let thresholds = rule.and_then(stated_thresholds);
@@ -451,7 +456,7 @@ fn guest_uses(
 fn stated_thresholds(rule: &GuestRule) -> Option<Thresholds> {
     let settings = rule.use_settings()?;
     let is_stated = settings.cpu_percent.is_some() || settings.traffic.is_some();
-    is_stated.then(|| Thresholds::of(settings, None, 1))
+    is_stated.then(|| Thresholds::of(settings, None, 1, GuestLoad::default()))
 }
 
 fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {

@@ -7,11 +7,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use jiff::tz::TimeZone;
-use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
+use spot_model::{
+    Answer, BackupJob, Evidence, GuestHistory, HostName, Mac, Observation, Question, Tier, Vmid,
+};
 use spot_planner::facts::input::storage_servers::{Server, StorageServers};
 use spot_planner::ledger::Ledger;
 use spot_policy::Policy;
-use spot_pve::{LoadSample, PveBackend, ReportFacts, Survey, SurveyedCluster, SurveyedJob};
+use spot_pve::{PveBackend, ReportFacts, Survey, SurveyedCluster, SurveyedJob};
 use spot_sim::World;
 use spot_story::copy;
 use spot_story::play::Simulation;
@@ -34,7 +36,7 @@ pub struct Findings {
     pub zone: Option<TimeZone>,
     /// From the report of a member; a standalone host has none.
     pub(super) evidence: Option<Evidence>,
-    pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
+    pub(super) histories: BTreeMap<Vmid, GuestHistory>,
     pub(super) replications: Vec<SurveyedJob>,
     pub(super) versions: BTreeMap<HostName, String>,
     /// Read only for hosts that the policy cannot wake yet.
@@ -195,9 +197,9 @@ fn evidence_from(
 
 /// The histories that could be read. Each of the others is a gap.
 fn readable_histories(
-    answers: BTreeMap<Vmid, Result<Vec<LoadSample>, String>>,
+    answers: BTreeMap<Vmid, Result<GuestHistory, String>>,
     gaps: &mut Vec<String>,
-) -> BTreeMap<Vmid, Vec<LoadSample>> {
+) -> BTreeMap<Vmid, GuestHistory> {
     let mut histories = BTreeMap::new();
     for (vmid, history) in answers {
         match history {
@@ -238,7 +240,7 @@ async fn read_histories(
     seen: &Observation,
     api_host: &HostName,
     progress: &dyn Fn(ReadingStep<'_>),
-) -> BTreeMap<Vmid, Result<Vec<LoadSample>, String>> {
+) -> BTreeMap<Vmid, Result<GuestHistory, String>> {
     let guests: Vec<_> = seen.guests.iter().filter(|(_, observed)| !observed.template).collect();
 
     // Both readers take the next guest from the same list.

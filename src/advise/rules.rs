@@ -4,9 +4,8 @@
 use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{GuestKind, Vmid};
-use spot_planner::facts::usage::idle_level::UseThresholds;
-use spot_planner::facts::usage::load::{SENT_BYTES_PER_SECOND, USUAL_BYTES_PER_SECOND};
-use spot_policy::{BytesPerSecond, Match};
+use spot_planner::facts::usage::thresholds::Sign;
+use spot_policy::Match;
 
 use super::answers::{ChoiceKind, Mover};
 use super::choices::{self, StuckGuest};
@@ -272,19 +271,12 @@ fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
         return Some("ignore".into());
     }
 
-    let UseThresholds { cpu_percent, bytes_per_second, sent_per_second } = usage.thresholds()?;
-    let rate = |rate: Option<u64>, usual| {
-        rate.filter(|rate| *rate != usual).map(|rate| BytesPerSecond(rate).to_string())
+    let entry = |(sign, threshold): (Sign, u64)| {
+        let (key, value) = sign.written(Some(threshold));
+        (key.into(), value.into())
     };
-    let keys: Mapping = [
-        ("cpu", Some(format!("{cpu_percent}%"))),
-        ("traffic", rate(Some(bytes_per_second), USUAL_BYTES_PER_SECOND)),
-        ("sent", rate(sent_per_second, SENT_BYTES_PER_SECOND)),
-    ]
-    .into_iter()
-    .filter_map(|(key, value)| Some((key.into(), value?.into())))
-    .collect();
-    Some(Value::Mapping(keys))
+    let keys: Mapping = usage.thresholds().into_iter().map(entry).collect();
+    (!keys.is_empty()).then_some(Value::Mapping(keys))
 }
 
 /// Writes `serves` and `needs`, where they differ from what the present rule says.

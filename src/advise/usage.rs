@@ -3,15 +3,16 @@
 //! What counts as load is the service's judgement, by the thresholds of the guest's rule. If the
 //! rule has none, they are set well above the guest's idle level, and the proposal writes them into
 //! the rule. A guest that its owner starts for some hours is in use for as long as it runs, and so
-//! is one with a constant load above which no use shows.
+//! is one with a constant load that the service would count as use, and above which no use shows.
 
 use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_planner::facts::usage::idle_level::{IdleLevel, MeasuredLoad, UseThresholds};
-use spot_planner::facts::usage::load::Thresholds;
-use spot_pve::{GuestLoad, LoadSample, SampleState};
+use spot_model::{GuestHistory, GuestLoad, HistoryStep, StepState};
+use spot_planner::facts::usage::idle_level;
+use spot_planner::facts::usage::thresholds::{Sign, Thresholds};
+use spot_policy::UseSettings;
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
 /// A shorter burst of load is a timer or an update, and no use. In a step of more than an hour, a
@@ -58,7 +59,9 @@ pub(super) struct GuestUse {
     /// The length of the newest step.
     pub step: Duration,
     /// What it draws while it is not in use.
-    idle: IdleLevel,
+    idle: GuestLoad,
+    /// The thresholds that the service will use for it, unless its rule has others.
+    defaults: Thresholds,
     /// Whether its idle level counts as load, and no use shows above it.
     has_constant_load: bool,
     /// The average while it was in use.
@@ -71,34 +74,33 @@ impl GuestUse {
     /// `stated` are the thresholds of its rule, and `jobs` the times in which it may have been
     /// backed up or replicated.
     pub fn of(
-        samples: &[LoadSample],
+        history: &GuestHistory,
         state: PresentState,
         stated: Option<Thresholds>,
         jobs: &[Range<Timestamp>],
     ) -> GuestUse {
-        let first = samples.iter().position(|sample| sample.state != SampleState::Unknown);
+        let samples = &history.steps;
+        let first = samples.iter().position(|sample| sample.state != StepState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
         let ShortRuns { started_for_use, last_was_short } = ShortRuns::of(samples);
         let idle = idle_level(samples);
-        let loaded = match stated.or(idle.thresholds().map(Thresholds::from)) {
+        let learned = idle_level::counted(samples).unwrap_or_default();
+        let defaults =
+            Thresholds::of(&UseSettings::USUAL, None, history.cores.unwrap_or(1), learned);
+        let loaded = match stated.or(defaults.advised(&idle)) {
             Some(thresholds) => used_steps(samples, idle, thresholds, jobs),
             None => vec![false; samples.len()],
         };
 
         let shows_use = started_for_use.contains(&true) || loaded.contains(&true);
-        let idles_with_load = stated.unwrap_or(Thresholds::USUAL).is_load(
-            idle.cpu_percent / 100.0,
-            idle.bytes_per_second,
-            0.0,
-        );
-        let has_constant_load = idles_with_load && !shows_use;
+        let has_constant_load = stated.unwrap_or(defaults).is_load(&idle) && !shows_use;
 
         let mut half_hours = Vec::new();
         let mut loads = Vec::new();
         let mut memory = Vec::new();
         for ((sample, started), loaded) in samples.iter().zip(started_for_use).zip(loaded) {
             let mut used = false;
-            if let SampleState::Running { average, memory_bytes, .. } = sample.state {
+            if let StepState::Running { average, memory_bytes, .. } = sample.state {
                 used = started || loaded || has_constant_load;
                 if used {
                     loads.push(average);
@@ -111,11 +113,11 @@ impl GuestUse {
             half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));
         }
 
-        let last = samples.iter().rfind(|sample| sample.state != SampleState::Unknown);
+        let last = samples.iter().rfind(|sample| sample.state != StepState::Unknown);
         let is_stopped = match state {
             PresentState::Running => false,
             PresentState::Stopped => true,
-            PresentState::OffWithHost => last.is_none_or(|last| last.state == SampleState::Stopped),
+            PresentState::OffWithHost => last.is_none_or(|last| last.state == StepState::Stopped),
         };
         let runs = match last_was_short {
             None if state != PresentState::Running => RunPattern::Never,
@@ -128,17 +130,19 @@ impl GuestUse {
             cpu: mean(loads.iter().map(|load| load.cpu)).unwrap_or_default(),
             bytes_per_second: mean(loads.iter().map(|load| load.bytes_per_second))
                 .unwrap_or_default(),
-            sent_per_second: mean(loads.iter().map(|load| load.sent_per_second))
-                .unwrap_or_default(),
+            ..GuestLoad::default()
         };
         let memory_bytes = mean(memory.into_iter()).map(|bytes| bytes as u64);
-        let step = samples.last().map(length).unwrap_or_default();
-        GuestUse { runs, half_hours, step, idle, has_constant_load, load, memory_bytes }
+        let step = samples.last().map(HistoryStep::length).unwrap_or_default();
+        GuestUse { runs, half_hours, step, idle, defaults, has_constant_load, load, memory_bytes }
     }
 
-    /// The thresholds that tell its use from its idling, if its history shows both.
-    pub fn thresholds(&self) -> Option<UseThresholds> {
-        if self.is_used_at_times() { self.idle.thresholds() } else { None }
+    /// The thresholds that tell its use from its idling, if its history shows both, as far as they
+    /// differ from its defaults.
+    pub fn thresholds(&self) -> Vec<(Sign, u64)> {
+        let advised = self.defaults.advised(&self.idle).filter(|_| self.is_used_at_times());
+        let differs = |advised: &(Sign, u64)| self.defaults.shown().all(|usual| usual != *advised);
+        advised.into_iter().flat_map(Thresholds::shown).filter(differs).collect()
     }
 
     /// How far its history reaches back.
@@ -169,10 +173,6 @@ impl GuestUse {
     }
 }
 
-fn length(sample: &LoadSample) -> Duration {
-    sample.until.duration_since(sample.from).unsigned_abs()
-}
-
 fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
     let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
     (count > 0.0).then(|| sum / count)
@@ -189,23 +189,22 @@ struct ShortRuns {
 impl ShortRuns {
     /// A run counts as a person's if the guest was seen stopped before or after it. A guest that
     /// comes and goes with its host is never seen stopped.
-    fn of(samples: &[LoadSample]) -> ShortRuns {
+    fn of(samples: &[HistoryStep]) -> ShortRuns {
         if is_seldom_stopped(samples) {
             let started_for_use = vec![false; samples.len()];
             return ShortRuns { started_for_use, last_was_short: Some(false) };
         }
 
-        let runs = |sample: &LoadSample| matches!(sample.state, SampleState::Running { .. });
+        let runs = |sample: &HistoryStep| matches!(sample.state, StepState::Running { .. });
         let stopped =
-            |at: usize| samples.get(at).is_some_and(|sample| sample.state == SampleState::Stopped);
+            |at: usize| samples.get(at).is_some_and(|sample| sample.state == StepState::Stopped);
         let mut started_for_use = Vec::new();
         let mut last_was_short = None;
         for run in samples.chunk_by(|sample, next| runs(sample) == runs(next)) {
             let at = started_for_use.len();
             let is_running = runs(&run[0]);
             let by_person = at.checked_sub(1).is_some_and(stopped) || stopped(at + run.len());
-            let is_short =
-                is_running && by_person && run.iter().map(length).sum::<Duration>() < SHORT_RUN;
+            let is_short = is_running && by_person && idle_level::length(run) < SHORT_RUN;
             started_for_use.extend(std::iter::repeat_n(is_short, run.len()));
             if is_running {
                 last_was_short = Some(is_short);
@@ -216,89 +215,36 @@ impl ShortRuns {
     }
 }
 
-fn is_seldom_stopped(samples: &[LoadSample]) -> bool {
+fn is_seldom_stopped(samples: &[HistoryStep]) -> bool {
     let stopped = samples
         .iter()
-        .filter(|sample| sample.state != SampleState::Unknown)
-        .map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped)));
+        .filter(|sample| sample.state != StepState::Unknown)
+        .map(|sample| f64::from(u8::from(sample.state == StepState::Stopped)));
     mean(stopped).is_some_and(|share| share < SELDOM_STOPPED)
 }
 
-/// The two measures of load. Each is judged on its own.
-#[derive(Clone, Copy)]
-enum Metric {
-    CpuPercent,
-    BytesPerSecond,
-}
-
-impl Metric {
-    fn of(self, load: GuestLoad) -> f64 {
-        match self {
-            Metric::CpuPercent => load.cpu * 100.0,
-            Metric::BytesPerSecond => load.bytes_per_second,
-        }
-    }
-
-    fn of_idle(self, idle: IdleLevel) -> f64 {
-        match self {
-            Metric::CpuPercent => idle.cpu_percent,
-            Metric::BytesPerSecond => idle.bytes_per_second,
-        }
-    }
-
-    /// Whether this value of the metric alone reaches the thresholds.
-    fn is_load(self, thresholds: Thresholds, value: f64) -> bool {
-        match self {
-            Metric::CpuPercent => thresholds.is_load(value / 100.0, 0.0, 0.0),
-            Metric::BytesPerSecond => thresholds.is_load(0.0, value, 0.0),
-        }
-    }
-}
+/// The signs by which a use is looked for. Each is judged on its own.
+const SIGNS_OF_USE: [Sign; 2] = [Sign::Cpu, Sign::Traffic];
 
 /// The load of a guest while it is not in use.
-fn idle_level(samples: &[LoadSample]) -> IdleLevel {
-    let runs: Vec<_> = samples.split(|sample| average_load(sample).is_none()).collect();
+fn idle_level(samples: &[HistoryStep]) -> GuestLoad {
     let has_idled =
-        runs.iter().any(|run| run.iter().map(length).sum::<Duration>() >= LONGER_THAN_A_USE);
-
-    let loads: Vec<_> = runs
-        .into_iter()
-        .flat_map(whole_steps)
-        .filter_map(average_load)
-        .map(|load| MeasuredLoad {
-            cpu_share: load.cpu,
-            bytes_per_second: load.bytes_per_second,
-            sent_per_second: load.sent_per_second,
-        })
-        .collect();
-    let reaches = |thresholds: Thresholds, load: &MeasuredLoad| {
-        thresholds.is_load(load.cpu_share, load.bytes_per_second, 0.0)
+        idle_level::runs(samples).any(|run| idle_level::length(run) >= LONGER_THAN_A_USE);
+    let reaches = |thresholds: Thresholds, load: &GuestLoad| {
+        SIGNS_OF_USE.iter().any(|sign| thresholds.is_reached(*sign, load))
     };
 
-    let level = IdleLevel::of(loads.iter().copied()).unwrap_or_default();
-    let has_uses_above = level
-        .thresholds()
-        .is_some_and(|above| loads.iter().any(|load| reaches(above.into(), load)));
+    let mut loads = idle_level::running_loads(samples);
+    let level = idle_level::of(&loads).unwrap_or_default();
+    let has_uses_above = Thresholds::USUAL
+        .advised(&level)
+        .is_some_and(|above| loads.iter().any(|load| reaches(above, load)));
     if has_idled || has_uses_above {
         return level;
     }
-    IdleLevel::of(loads.into_iter().filter(|load| !reaches(Thresholds::USUAL, load)))
-        .unwrap_or_default()
-}
 
-/// A run without its first and last step, whose averages may include time in which it was stopped.
-fn whole_steps(run: &[LoadSample]) -> &[LoadSample] {
-    match run {
-        [_, between @ .., _] if !between.is_empty() => between,
-        short => short,
-    }
-}
-
-fn average_load(sample: &LoadSample) -> Option<GuestLoad> {
-    match sample.state {
-        SampleState::Running { average, .. } => Some(average),
-        SampleState::Unknown | SampleState::Stopped => None,
-    }
+    loads.retain(|load| !reaches(Thresholds::USUAL, load));
+    idle_level::of(&loads).unwrap_or_default()
 }
 
 /// What a step shows.
@@ -313,8 +259,8 @@ enum StepLoad {
 /// For each step, whether its load was use. The load of a job counts only if no idle step separates
 /// it from a use.
 fn used_steps(
-    samples: &[LoadSample],
-    idle: IdleLevel,
+    samples: &[HistoryStep],
+    idle: GuestLoad,
     thresholds: Thresholds,
     jobs: &[Range<Timestamp>],
 ) -> Vec<bool> {
@@ -336,31 +282,30 @@ fn used_steps(
 /// The least share of a step for which the guest was busy; `None` if that is too short for a use.
 /// PVE keeps only the average and the busiest minute, so this is the share for which the load of
 /// that minute must have lasted to give that average.
-fn busy_share(sample: &LoadSample, idle: IdleLevel, thresholds: Thresholds) -> Option<f64> {
-    let SampleState::Running { average, peak, .. } = sample.state else { return None };
-    let step = length(sample);
+fn busy_share(sample: &HistoryStep, idle: GuestLoad, thresholds: Thresholds) -> Option<f64> {
+    let StepState::Running { average, peak, .. } = sample.state else { return None };
+    let step = sample.length();
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
 
-    [Metric::CpuPercent, Metric::BytesPerSecond]
+    SIGNS_OF_USE
         .into_iter()
-        .filter_map(|metric| {
-            let average = metric.of(average);
-            let peak = metric.of(peak);
-            let share = (average - metric.of_idle(idle)) / (peak - metric.of_idle(idle));
-            let lasts = metric.is_load(thresholds, peak) && share >= shortest;
+        .filter_map(|sign| {
+            let above_idle = |load| sign.value(load) - sign.value(&idle);
+            let share = above_idle(&average) / above_idle(&peak);
+            let lasts = thresholds.is_reached(sign, &peak) && share >= shortest;
             // One very busy minute hides how long the rest of a high load has lasted.
-            let is_high =
-                metric.is_load(thresholds, average) && metric.is_load(Thresholds::USUAL, average);
+            let is_high = thresholds.is_reached(sign, &average)
+                && Thresholds::USUAL.is_reached(sign, &average);
             (lasts || is_high).then_some(share.min(1.0))
         })
         .max_by(f64::total_cmp)
 }
 
-fn share_of_jobs(sample: &LoadSample, jobs: &[Range<Timestamp>]) -> f64 {
+fn share_of_jobs(sample: &HistoryStep, jobs: &[Range<Timestamp>]) -> f64 {
     let overlaps = jobs.iter().map(|job| {
         job.end.min(sample.until).duration_since(job.start.max(sample.from)).as_secs_f64().max(0.0)
     });
-    overlaps.sum::<f64>() / length(sample).as_secs_f64()
+    overlaps.sum::<f64>() / sample.length().as_secs_f64()
 }
 
 #[cfg(test)]
@@ -371,14 +316,14 @@ mod tests {
     /// One half hour for each character: no data, stopped, idle, a spike of a minute, ten busy
     /// minutes, busy, music, an empty game server, full processors, and a download without load on
     /// the processors.
-    fn history(text: &str) -> Vec<LoadSample> {
+    fn history(text: &str) -> GuestHistory {
         let load =
-            |cpu, bytes_per_second| GuestLoad { cpu, bytes_per_second, sent_per_second: 0.0 };
-        let running = |average, peak| SampleState::Running { average, peak, memory_bytes: None };
+            |cpu, bytes_per_second| GuestLoad { cpu, bytes_per_second, ..GuestLoad::default() };
+        let running = |average, peak| StepState::Running { average, peak, memory_bytes: None };
         let sample = |(sign, at): (char, u32)| {
             let state = match sign {
-                ' ' => SampleState::Unknown,
-                '_' => SampleState::Stopped,
+                ' ' => StepState::Unknown,
+                '_' => StepState::Stopped,
                 '.' => running(load(0.01, 100.0), load(0.02, 900.0)),
                 '!' => running(load(0.03, 100.0), load(0.6, 900.0)),
                 't' => running(load(0.07, 100.0), load(0.2, 900.0)),
@@ -389,9 +334,9 @@ mod tests {
                 _ => running(load(0.01, 3e6), load(0.02, 5e6)),
             };
             let from = Timestamp::UNIX_EPOCH + HALF_HOUR * at;
-            LoadSample { from, until: from + HALF_HOUR, state }
+            HistoryStep { from, until: from + HALF_HOUR, state }
         };
-        text.chars().zip(0..).map(sample).collect()
+        GuestHistory { steps: text.chars().zip(0..).map(sample).collect(), cores: Some(2) }
     }
 
     fn judged(text: &str, state: PresentState) -> (String, RunPattern) {
@@ -410,29 +355,36 @@ mod tests {
     #[test]
     fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
         assert_eq!(judged("...mm...", Running).0, "---##---");
-        assert_eq!(thresholds("...mm..."), Some((5, 20)));
+        assert_eq!(thresholds("...mm..."), [(Sign::Cpu, 5), (Sign::Traffic, 20_000)]);
     }
 
-    fn thresholds(text: &str) -> Option<(u32, u64)> {
-        let found = GuestUse::of(&history(text), Running, None, &[]).thresholds()?;
-        Some((found.cpu_percent, found.bytes_per_second / 1_000))
+    fn thresholds(text: &str) -> Vec<(Sign, u64)> {
+        GuestUse::of(&history(text), Running, None, &[]).thresholds()
     }
 
     #[test]
     fn a_use_shows_above_an_idle_level_that_is_higher_than_the_usual_threshold() {
         let day = format!("{}####gggg", "g".repeat(40));
         assert_eq!(judged(&day, Running).0, day.replace('g', "-"));
-        assert_eq!(thresholds(&day), Some((27, 50)));
+        // After a whole day, the service raises the default for the processors by itself.
+        assert_eq!(thresholds(&day), [(Sign::Traffic, 50_000)]);
     }
 
     #[test]
-    fn a_constant_load_without_visible_uses_is_always_busy() {
-        for sign in ["g", "F", "n"] {
-            let with_a_night_off = format!("{0}{1}{0}", sign.repeat(36), " ".repeat(12));
-            for text in [sign.repeat(48), with_a_night_off] {
-                let found = GuestUse::of(&history(&text), Running, None, &[]);
-                assert!(found.is_always_busy() && found.thresholds().is_none(), "{text}");
-            }
+    fn a_constant_load_is_always_busy_unless_the_service_takes_it_for_idle_load() {
+        let whole_day = |sign: &str| sign.repeat(48);
+        let with_a_night_off = |sign: &str| format!("{0}{1}{0}", sign.repeat(36), " ".repeat(12));
+
+        for (text, expected) in [
+            (whole_day("g"), false),
+            (with_a_night_off("g"), true),
+            (whole_day("F"), true),
+            (with_a_night_off("F"), true),
+            (whole_day("n"), true),
+            (with_a_night_off("n"), true),
+        ] {
+            let found = GuestUse::of(&history(&text), Running, None, &[]);
+            assert_eq!((found.is_always_busy(), found.thresholds()), (expected, vec![]), "{text}");
         }
     }
 
@@ -440,13 +392,13 @@ mod tests {
     fn the_load_of_a_guest_whose_host_is_on_only_for_its_use_is_no_idle_level() {
         let evenings = format!("######{}", " ".repeat(42)).repeat(3);
         assert_eq!(judged(&evenings, OffWithHost).0, evenings.replace(' ', "-"));
-        assert_eq!(thresholds(&evenings), Some((5, 20)));
+        assert_eq!(thresholds(&evenings), [(Sign::Cpu, 5), (Sign::Traffic, 20_000)]);
     }
 
     #[test]
     fn a_high_idle_level_is_found_in_short_evenings_with_uses_above_it() {
         let evenings = format!("ggggg##ggggg{}", " ".repeat(36)).repeat(3);
-        assert_eq!(thresholds(&evenings), Some((27, 50)));
+        assert_eq!(thresholds(&evenings), [(Sign::Cpu, 27), (Sign::Traffic, 50_000)]);
     }
 
     #[test]

@@ -1,19 +1,22 @@
 //! What the service has seen of the load of guests and hosts in earlier observations.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::{Cpu, HostName, Vmid};
+use super::{Cpu, GuestLoad, HostName, Traffic, Vmid};
 
 /// The load records of guests and hosts. They are kept in memory only; the journal has only the
 /// beginning and the end of each use.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct GuestActivity {
     /// The guests whose use may matter.
     pub guests: BTreeMap<Vmid, LoadRecord>,
     /// The hosts with `idle:`, by the load that none of their guests accounts for.
     pub hosts: BTreeMap<HostName, LoadRecord>,
+    /// The guests that have had load on a host that may sleep.
+    pub idle: BTreeMap<Vmid, IdleWatch>,
     /// Since when each VM has been seen suspended.
     pub suspended: BTreeMap<Vmid, Timestamp>,
 }
@@ -50,6 +53,30 @@ pub struct LoadFigures {
     pub bytes_per_second: Option<u64>,
     /// The part that it has sent over the network.
     pub sent_per_second: Option<u64>,
+    /// The part that it has received.
+    pub received_per_second: Option<u64>,
+}
+
+impl LoadFigures {
+    pub fn new(cpu: Cpu, traffic: Option<Traffic>) -> LoadFigures {
+        LoadFigures {
+            cpu,
+            bytes_per_second: traffic.and_then(|traffic| traffic.bytes_per_second),
+            sent_per_second: traffic.and_then(|traffic| traffic.sent_per_second),
+            received_per_second: traffic.and_then(|traffic| traffic.received_per_second),
+        }
+    }
+
+    /// These figures, with no traffic where that is unknown.
+    pub fn load(self) -> GuestLoad {
+        let rate = |rate: Option<u64>| rate.unwrap_or(0) as f64;
+        GuestLoad {
+            cpu: self.cpu.used_millicores as f64 / (f64::from(self.cpu.cores.max(1)) * 1000.0),
+            bytes_per_second: rate(self.bytes_per_second),
+            sent_per_second: rate(self.sent_per_second),
+            received_per_second: rate(self.received_per_second),
+        }
+    }
 }
 
 /// Load that was seen in every observation from `since` on.
@@ -88,6 +115,64 @@ pub struct LoadRecord {
     pub ended_gap: Option<(LoadGap, Timestamp)>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,
+    /// Since when it has had one of its usual peaks, which is load only if it lasts.
+    pub peak_since: Option<Timestamp>,
     /// Until when it was in use.
     pub last_use: Option<Timestamp>,
+}
+
+/// What the service has seen of a guest in order to tell its idle load from its use.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct IdleWatch {
+    /// Its load as it would count if nothing were known of its idle load.
+    pub plain: LoadRecord,
+    /// When its history was last requested.
+    pub asked: Option<Timestamp>,
+    /// What the last history that could be read has shown.
+    pub history: Option<HistorySummary>,
+    pub peaks: PeakWatch,
+}
+
+/// What the history of a guest says about its idle load.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct HistorySummary {
+    /// Its lowest steady load.
+    pub level: GuestLoad,
+    /// For how long it has run in all.
+    pub ran_for: Duration,
+    /// The end of its last run of a whole day or more.
+    pub day_ended: Option<Timestamp>,
+}
+
+/// The short peaks of a guest's CPU usage, hour by hour.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct PeakWatch {
+    /// The load that it has now.
+    pub load: Option<CpuLoad>,
+    /// When its last load ended.
+    pub load_ended: Option<Timestamp>,
+    /// The present hour, and its beginning.
+    pub hour: Option<(Timestamp, PeakHour)>,
+    /// The last hours in which it ran, oldest first.
+    pub hours: VecDeque<PeakHour>,
+    /// For how many hours it has been watched without a break.
+    pub unbroken_hours: usize,
+}
+
+/// Load that was seen in every observation from `since` on.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct CpuLoad {
+    pub since: Timestamp,
+    /// What it makes of its hour if it ends now.
+    pub counts_as: PeakHour,
+}
+
+/// What an hour has shown. Of two things in one hour, the greater counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum PeakHour {
+    Quiet,
+    /// Other load, or a gap in the measurements, may have hidden its peaks.
+    Hidden,
+    /// Peaks of up to this percentage have counted as use.
+    Peaks(u32),
 }

@@ -201,6 +201,9 @@ pub struct Traffic {
     /// The part that it has sent over the network.
     pub sent_bytes: u64,
     pub sent_per_second: Option<u64>,
+    /// The part that it has received.
+    pub received_bytes: u64,
+    pub received_per_second: Option<u64>,
 }
 
 /// A lock that prevents actions. A hibernated guest is locked until it is resumed, which does not

@@ -15,6 +15,16 @@ pub struct ObservedReplication {
     pub disabled: bool,
     /// The error of its last run.
     pub error: Option<String>,
+    pub last_run: Option<ReplicationRun>,
+}
+
+/// The last run of a replication job, which may still go on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReplicationRun {
+    pub began: jiff::Timestamp,
+    /// How long the last run that has ended took.
+    pub took: std::time::Duration,
+    pub next: Option<jiff::Timestamp>,
 }
 
 /// The replication jobs of all members.

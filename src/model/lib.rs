@@ -14,6 +14,7 @@ pub mod door;
 mod equipment;
 pub mod guest;
 pub mod guests;
+pub mod history;
 mod hook;
 pub mod host;
 pub mod host_services;
@@ -42,7 +43,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use activity::{
-    GuestActivity, LoadFigures, LoadGap, LoadRecord, LoadSample, LoadStretch, ObservedLogins,
+    CpuLoad, GuestActivity, HistorySummary, IdleWatch, LoadFigures, LoadGap, LoadRecord,
+    LoadSample, LoadStretch, ObservedLogins, PeakHour, PeakWatch,
 };
 pub use backup::{
     BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
@@ -55,12 +57,14 @@ pub use guest::{
     ObservedGuest, PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
+pub use history::{GuestHistory, GuestLoad, HistoryStep, SentMinute, StepState};
 pub use hook::{HookPoint, HookRun};
 pub use host::{
     Cpu, HostName, Mac, Memory, ObservedHost, Readiness, ReportedStatus, Tier, WolTarget,
 };
 pub use host_services::{
-    HaMoveBack, HaPlacement, HaStatus, ObservedReplication, Replications, StorageConfig,
+    HaMoveBack, HaPlacement, HaStatus, ObservedReplication, ReplicationRun, Replications,
+    StorageConfig,
 };
 pub use hours::Hours;
 use jiff::{SignedDuration, Timestamp};
@@ -212,6 +216,10 @@ pub enum Question {
     WakeAddress(HostName),
     /// Configuration and migration preconditions of a guest.
     Guest(Vmid),
+    /// The past load of a guest, from the host that is asked first (`rrddata`).
+    GuestHistory(Vmid),
+    /// What a host has sent in the last hour, from its own `rrddata` and that of its guests.
+    HostTraffic(HostName),
     /// Every replication job, read from every member.
     Replications,
     /// The HA manager's status, and the shutdown policy.
@@ -275,6 +283,9 @@ pub enum Answer {
     /// `None`: PVE has no address for this host.
     WakeAddress(Option<Mac>),
     Guest(CowArc<GuestConfiguration>),
+    GuestHistory(CowArc<GuestHistory>),
+    /// Oldest first.
+    HostTraffic(Vec<SentMinute>),
     Replications(Replications),
     HaStatus(Box<HaStatus>),
     Ceph(Box<ObservedCeph>),

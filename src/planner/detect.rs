@@ -63,9 +63,9 @@ pub(crate) use self::votes::{ledger_with_votes, ledger_without_report};
 use crate::facts::Facts;
 use crate::facts::doors::knock;
 use crate::facts::guests::{pci_mappings, state_storage};
-use crate::facts::hosts::logins;
+use crate::facts::hosts::{logins, traffic};
 use crate::facts::leases::requests;
-use crate::facts::usage::activity;
+use crate::facts::usage::{activity, idle_watch};
 use crate::facts::windows::cheapest;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
@@ -120,7 +120,9 @@ pub fn changes(
         ending::endings(facts),
         arrival::consequences(facts, &noticed),
         activity::changed(facts),
+        idle_watch::learned(facts),
         logins::changed(facts),
+        traffic::changed(facts),
         booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),

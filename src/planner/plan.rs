@@ -136,6 +136,8 @@ pub struct Reports {
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// The guests that are in use, and how long `spot` waits for each.
     pub in_use: BTreeMap<Vmid, GuestUse>,
+    /// Those of them whose idle load counts as use.
+    pub never_idle: BTreeMap<Vmid, reports::never_idle::NeverIdle>,
     /// Who serves the storages.
     pub storage_servers: StorageServers,
     /// All hosts, each after the servers that it needs at its boot.
@@ -344,6 +346,9 @@ fn report_in_every_turn(
     plan.reports.storage_servers = ctx.storage_servers.clone();
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
+    let never_idle =
+        |vmid: &Vmid| Some((*vmid, reports::never_idle::by_journal(ctx, ctx.guest(*vmid)?)?));
+    plan.reports.never_idle = plan.reports.in_use.keys().filter_map(never_idle).collect();
 
     findings.extend(crate::facts::hosts::wake_card::obstacles_of_tested_hosts(ctx));
     findings.extend(constraints::wakeable::report(ctx));

@@ -77,8 +77,8 @@ section! {
         /// quorum. Wakes for windows, requests and backups do not count towards this limit.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
         /// Activities that delay the host's power-off; set one to `false` to have spot ignore it.
-        /// Among them, `stay_tag` means a guest with the tag `spot-stay`, and `logins` a person
-        /// who is logged in to the host.
+        /// Among them, `stay_tag` means a guest with the tag `spot-stay`, `logins` a person who is
+        /// logged in to the host, and `traffic` what the host sends besides its guests.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
         /// The host stays on while one of these checks of `spot.yaml` reports that it is in use.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();

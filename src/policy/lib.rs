@@ -376,6 +376,8 @@ pub enum Inhibitor {
     Zfs,
     /// A person who is logged in to it.
     Logins,
+    /// What it sends besides its guests, such as a film from a share of its own.
+    Traffic,
 }
 
 impl Inhibitor {
@@ -390,6 +392,7 @@ impl Inhibitor {
         ("stay_tag", Inhibitor::StayTag),
         ("zfs", Inhibitor::Zfs),
         ("logins", Inhibitor::Logins),
+        ("traffic", Inhibitor::Traffic),
     ];
 }
 

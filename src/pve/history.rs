@@ -1,4 +1,4 @@
-//! A guest's past load, from PVE's `rrddata`.
+//! The past load of a guest or host, from PVE's `rrddata`.
 //!
 //! Every host keeps the history of all guests for the time that it was on itself, so the host that
 //! is always on is the one to ask. PVE 9.1 and later keep a month in steps of 30 minutes, PVE 9.0 a
@@ -10,9 +10,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Deserialize;
-use spot_model::{GuestKind, HostName, Vmid, outside_time};
+use spot_model::history::HOST_SENT_BYTES_PER_SECOND;
+use spot_model::{
+    GuestHistory, GuestKind, GuestLoad, HistoryStep, HostName, SentMinute, StepState, Vmid,
+    outside_time,
+};
 
-use super::client::{ReadError, STORAGE_LIMIT};
+use super::client::{Client, ReadError, STORAGE_LIMIT};
 use super::survey::Survey;
 use super::wire::{self, Scalar};
 
@@ -21,34 +25,6 @@ const LONGEST_STEP: Duration = Duration::from_hours(3);
 const WEEK: Duration = Duration::from_hours(7 * 24);
 /// No answer covers more than a month, so a row this far from the middle one has a wrong date.
 const FARTHEST_ROW: Duration = Duration::from_hours(62 * 24);
-
-/// One step of a guest's history.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct LoadSample {
-    pub from: Timestamp,
-    pub until: Timestamp,
-    pub state: SampleState,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum SampleState {
-    /// Its host was off, or the guest did not exist yet.
-    Unknown,
-    /// It was stopped for more than half of the step.
-    Stopped,
-    /// `peak` is its busiest minute.
-    Running { average: GuestLoad, peak: GuestLoad, memory_bytes: Option<u64> },
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct GuestLoad {
-    /// The share of its processors.
-    pub cpu: f64,
-    /// What its network cards and disks carry together.
-    pub bytes_per_second: f64,
-    /// The part of that which it sends over the network.
-    pub sent_per_second: f64,
-}
 
 /// PVE leaves out every value that it does not know.
 #[derive(Default, Deserialize)]
@@ -73,8 +49,12 @@ impl Row {
     fn load(&self) -> Option<GuestLoad> {
         let rates = [&self.netin, &self.netout, &self.diskread, &self.diskwrite];
         let bytes_per_second = rates.into_iter().filter_map(amount).sum();
-        let sent_per_second = amount(&self.netout).unwrap_or_default();
-        Some(GuestLoad { cpu: amount(&self.cpu)?, bytes_per_second, sent_per_second })
+        Some(GuestLoad {
+            cpu: amount(&self.cpu)?,
+            bytes_per_second,
+            sent_per_second: amount(&self.netout).unwrap_or_default(),
+            received_per_second: amount(&self.netin).unwrap_or_default(),
+        })
     }
 }
 
@@ -82,39 +62,103 @@ fn amount(value: &Scalar) -> Option<f64> {
     value.real().filter(|value| value.is_finite() && *value >= 0.0)
 }
 
+/// The history of one host or guest, as the host `to` has it.
+struct Source<'a> {
+    client: &'a Client,
+    to: &'a HostName,
+    path: String,
+}
+
+impl<'a> Source<'a> {
+    fn guest(
+        client: &'a Client,
+        to: &'a HostName,
+        node: &str,
+        (kind, vmid): (GuestKind, Vmid),
+    ) -> Source<'a> {
+        let path = format!("/nodes/{node}/{}/{vmid}/rrddata", super::api_name(kind));
+        Source { client, to, path }
+    }
+
+    /// There are no rows for a guest that was just created.
+    async fn rows(&self, timeframe: &str, function: &str) -> Result<Vec<Row>, ReadError> {
+        let query = [("timeframe", timeframe), ("cf", function)];
+        let read = |body: &[u8]| wire::data::<Vec<Row>>(body);
+        match self.client.get(self.to, self.path.clone(), &query, STORAGE_LIMIT, read).await {
+            Err(ReadError::Refused { status: 500, sentence })
+                if sentence.contains("No such file") =>
+            {
+                Ok(Vec::new())
+            }
+            other => other,
+        }
+    }
+
+    /// The averages of the longest time frame whose steps are short enough, and its name.
+    async fn longest(&self) -> Result<(Vec<Row>, &'static str), ReadError> {
+        let month = self.rows("month", "AVERAGE").await?;
+        let covered: Duration = steps(&month).map(|(step, ..)| step).sum();
+        if covered >= WEEK {
+            return Ok((month, "month"));
+        }
+        Ok((self.rows("week", "AVERAGE").await?, "week"))
+    }
+
+    /// The bytes per second that were sent in each minute of the last hour, by its end.
+    async fn sent(&self) -> Result<BTreeMap<Timestamp, u64>, ReadError> {
+        let rows = self.rows("hour", "AVERAGE").await?;
+        Ok(rows.iter().filter_map(|row| Some((row.end()?, amount(&row.netout)? as u64))).collect())
+    }
+}
+
 impl Survey {
-    /// The history of a guest as far back as its steps are short enough, oldest first. It is empty
-    /// for a guest that was just created.
+    /// The history of a guest with its peaks, as far back as its steps are short enough.
     pub async fn history(
         &self,
         to: &HostName,
         node: &str,
-        (kind, vmid): (GuestKind, Vmid),
-    ) -> Result<Vec<LoadSample>, String> {
-        let path = format!("/nodes/{node}/{}/{vmid}/rrddata", super::api_name(kind));
-        let rows = async |timeframe: &str, function: &str| {
-            let query = [("timeframe", timeframe), ("cf", function)];
-            let read = |body: &[u8]| wire::data::<Vec<Row>>(body);
-            match self.client.get(to, path.clone(), &query, STORAGE_LIMIT, read).await {
-                Err(ReadError::Refused { status: 500, sentence })
-                    if sentence.contains("No such file") =>
-                {
-                    Ok(Vec::new())
-                }
-                other => other.map_err(|why| why.to_string()),
-            }
-        };
-
-        let mut timeframe = "month";
-        let mut averages = rows(timeframe, "AVERAGE").await?;
-        let covered: Duration = steps(&averages).map(|(step, ..)| step).sum();
-        if covered < WEEK {
-            timeframe = "week";
-            averages = rows(timeframe, "AVERAGE").await?;
-        }
-
-        Ok(samples(&averages, &rows(timeframe, "MAX").await?))
+        guest: (GuestKind, Vmid),
+    ) -> Result<GuestHistory, String> {
+        let source = Source::guest(&self.client, to, node, guest);
+        let (averages, timeframe) = source.longest().await?;
+        Ok(history(&averages, &source.rows(timeframe, "MAX").await?))
     }
+}
+
+/// The history of a guest without its peaks, which would take a further request.
+pub(crate) async fn of_guest(
+    client: &Client,
+    to: &HostName,
+    node: &str,
+    guest: (GuestKind, Vmid),
+) -> Result<GuestHistory, ReadError> {
+    let (averages, _) = Source::guest(client, to, node, guest).longest().await?;
+    Ok(history(&averages, &[]))
+}
+
+/// What the host `node` has sent beyond its `guests`. PVE counts what leaves its physical network
+/// cards, which includes what its guests send to other machines. The guests are read only while the
+/// rest is enough to matter.
+pub(crate) async fn sent_by_host(
+    client: &Client,
+    to: &HostName,
+    node: &str,
+    guests: &[(GuestKind, Vmid)],
+) -> Result<Vec<SentMinute>, ReadError> {
+    let mut own = Source { client, to, path: format!("/nodes/{node}/rrddata") }.sent().await?;
+
+    for guest in guests {
+        if own.values().all(|rate| *rate < HOST_SENT_BYTES_PER_SECOND) {
+            break;
+        }
+        for (until, sent) in Source::guest(client, to, node, *guest).sent().await? {
+            own.entry(until).and_modify(|rate| *rate = rate.saturating_sub(sent));
+        }
+    }
+    Ok(own
+        .into_iter()
+        .map(|(until, bytes_per_second)| SentMinute { until, bytes_per_second })
+        .collect())
 }
 
 /// The rows whose step is short enough, each with its length and its end.
@@ -138,22 +182,27 @@ fn steps(rows: &[Row]) -> impl Iterator<Item = (Duration, Timestamp, &Row)> {
     })
 }
 
-fn samples(averages: &[Row], peaks: &[Row]) -> Vec<LoadSample> {
+fn history(averages: &[Row], peaks: &[Row]) -> GuestHistory {
+    let cores = averages.iter().rev().find_map(|row| amount(&row.maxcpu));
+    GuestHistory { steps: samples(averages, peaks), cores: cores.map(|cores| cores.ceil() as u32) }
+}
+
+fn samples(averages: &[Row], peaks: &[Row]) -> Vec<HistoryStep> {
     let peaks: BTreeMap<Timestamp, GuestLoad> =
         peaks.iter().filter_map(|row| row.end().zip(row.load())).collect();
 
     steps(averages)
         .map(|(step, until, row)| {
             let state = match row.load() {
-                Some(average) => SampleState::Running {
+                Some(average) => StepState::Running {
                     average,
                     peak: peaks.get(&until).copied().unwrap_or(average),
                     memory_bytes: amount(&row.mem).map(|bytes| bytes as u64),
                 },
-                None if amount(&row.maxcpu).is_some() => SampleState::Stopped,
-                None => SampleState::Unknown,
+                None if amount(&row.maxcpu).is_some() => StepState::Stopped,
+                None => StepState::Unknown,
             };
-            LoadSample { from: until - step, until, state }
+            HistoryStep { from: until - step, until, state }
         })
         .collect()
 }
@@ -175,15 +224,20 @@ mod tests {
         );
         let found = samples(&averages, &rows(r#"{"time":91800,"cpu":0.75}"#));
 
-        let running = SampleState::Running {
-            average: GuestLoad { cpu: 0.25, bytes_per_second: 15.5, sent_per_second: 4.0 },
-            peak: GuestLoad { cpu: 0.75, bytes_per_second: 0.0, sent_per_second: 0.0 },
+        let running = StepState::Running {
+            average: GuestLoad {
+                cpu: 0.25,
+                bytes_per_second: 15.5,
+                sent_per_second: 4.0,
+                received_per_second: 6.0,
+            },
+            peak: GuestLoad { cpu: 0.75, ..GuestLoad::default() },
             memory_bytes: Some(512),
         };
         let states: Vec<_> =
             found.iter().map(|sample| (sample.from.as_second(), sample.state)).collect();
-        let unknown = SampleState::Unknown;
-        let stopped = SampleState::Stopped;
+        let unknown = StepState::Unknown;
+        let stopped = StepState::Stopped;
         assert_eq!(states, [(86_400, unknown), (88_200, stopped), (90_000, running)]);
         assert_eq!(samples(&rows(r#"{"time":60}"#), &[]), []);
     }

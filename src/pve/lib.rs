@@ -67,7 +67,6 @@ use dated::{DateRecorder, HostClocks};
 pub use endpoints::{Endpoint, Endpoints};
 pub use evidence::corosync_file;
 pub use firewall::{Firewall, FirewallOwner, Ingress};
-pub use history::{GuestLoad, LoadSample, SampleState};
 pub use interfaces::Nic;
 pub use network_layout::{Bond, vlan_in_name};
 use poll::{PollResult, QuorumSource};

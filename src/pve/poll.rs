@@ -589,21 +589,30 @@ fn memory(entry: &NodeResource) -> Option<Memory> {
 /// broadcast of its host, so the time between them is taken from the guest's uptime.
 fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traffic> {
     let bytes = guest.carried_bytes?;
-    let sent_bytes = guest.sent_bytes;
+    let GuestResource { sent_bytes, received_bytes, .. } = *guest;
     let rates = || {
         let (last, uptime) = before.and_then(|last| Some((last.traffic?, last.uptime_seconds?)))?;
-        match guest.uptime_seconds?.checked_sub(uptime)? {
+        Some(match guest.uptime_seconds?.checked_sub(uptime)? {
             // The same broadcast again.
-            0 => last.bytes_per_second.zip(last.sent_per_second),
-            passed => Some((
-                bytes.checked_sub(last.bytes)? / passed,
-                sent_bytes.saturating_sub(last.sent_bytes) / passed,
-            )),
-        }
+            0 => [last.bytes_per_second, last.sent_per_second, last.received_per_second],
+            passed => [
+                bytes.checked_sub(last.bytes)?,
+                sent_bytes.saturating_sub(last.sent_bytes),
+                received_bytes.saturating_sub(last.received_bytes),
+            ]
+            .map(|carried| Some(carried / passed)),
+        })
     };
 
-    let (bytes_per_second, sent_per_second) = rates().unzip();
-    Some(Traffic { bytes, bytes_per_second, sent_bytes, sent_per_second })
+    let [bytes_per_second, sent_per_second, received_per_second] = rates().unwrap_or_default();
+    Some(Traffic {
+        bytes,
+        bytes_per_second,
+        sent_bytes,
+        sent_per_second,
+        received_bytes,
+        received_per_second,
+    })
 }
 
 fn observed_guest(guest: GuestResource, host: HostName) -> ObservedGuest {

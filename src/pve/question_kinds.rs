@@ -21,6 +21,8 @@ pub fn is_quick(question: &Question) -> bool {
         Question::Up(_) => false,
         // So does a server of DNS or of a storage.
         Question::Addresses(_) | Question::Contact(_) => false,
+        // A month of rows takes PVE a while, and nothing is urgent about it.
+        Question::GuestHistory(_) => false,
         // Only displayed: no turn waits for it, and a missing value is no gap.
         Question::TaskProgress(_) => false,
         Question::LiveGuests(_)
@@ -38,6 +40,7 @@ pub fn is_quick(question: &Question) -> bool {
         | Question::Certificates(_)
         | Question::QemuMachines(_)
         | Question::Guest(_)
+        | Question::HostTraffic(_)
         | Question::Replications
         | Question::HaStatus
         | Question::Storages
@@ -57,6 +60,7 @@ pub fn is_quick(question: &Question) -> bool {
 pub fn needs_cluster_poll(question: &Question, is_cluster_known: bool) -> bool {
     match question {
         Question::Guest(_) | Question::Replications => true,
+        Question::GuestHistory(_) | Question::HostTraffic(_) => true,
         // A request to a host that has just gone off might wake it.
         Question::CephLayout | Question::CephStatus => true,
         Question::Permissions
@@ -93,6 +97,8 @@ pub fn is_retried(question: &Question) -> bool {
         | Question::BackupDefaults(_)
         | Question::WakeAddress(_)
         | Question::Guest(_)
+        | Question::GuestHistory(_)
+        | Question::HostTraffic(_)
         | Question::Replications
         | Question::HaStatus
         | Question::Ceph(_)
@@ -127,6 +133,8 @@ pub fn name(question: &Question) -> String {
         Question::BackupDefaults(host) => format!("backup defaults of {host}"),
         Question::WakeAddress(host) => format!("wake address of {host}"),
         Question::Guest(guest) => format!("configuration of guest {guest}"),
+        Question::GuestHistory(guest) => format!("the past load of guest {guest}"),
+        Question::HostTraffic(host) => format!("the network traffic of {host}"),
         Question::Replications => "replication jobs".into(),
         Question::HaStatus => "the HA manager's status".into(),
         Question::Ceph(host) => format!("Ceph on {host}"),

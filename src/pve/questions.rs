@@ -7,6 +7,7 @@
 mod ceph;
 mod guest;
 mod ha;
+mod history;
 mod upkeep;
 mod vzdump;
 
@@ -193,6 +194,8 @@ impl<'a> ApiJob<'a> {
             Question::BackupDefaults(host) => self.backup_defaults(host).await,
             Question::WakeAddress(host) => self.wake_address(host).await,
             Question::Guest(guest) => self.guest(*guest).await,
+            Question::GuestHistory(guest) => self.guest_history(*guest).await,
+            Question::HostTraffic(host) => self.host_traffic(host).await,
             Question::Replications => self.replications().await,
             Question::Ceph(host) => self.ceph(host).await.map(Box::new).map(Answer::Ceph),
             Question::CephLayout => self.ceph_layout().await,

@@ -1,11 +1,11 @@
 # Loads that keep host2 on; never_idle.rs follows the remedy of each. The first event sets the idle load, and the first
-# rule is that of guest 200.
+# rule is that of guest 200. It has run quietly until then, so its history does not make that load its idle level.
 base:
   home: pair
   hosts: [{ name: host2, state: off }]
   storages: [{ name: local-lvm, kind: lvmthin }]
   guests:
-    - { vmid: 200, kind: vm, name: noisy, cores: 2, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
+    - { vmid: 200, kind: vm, name: noisy, cores: 2, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
     - &music { vmid: 201, kind: ct, name: music, cores: 2, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
   policy:
     timezone: Europe/Berlin
@@ -21,7 +21,7 @@ base:
   expect: [{ from: "Tue 22:25", warned: [stays_on_daily], of: [host2] }]
 
 cases:
-  - name: an idle VM under a shared rule
+  - name: a new steady load under a shared rule
     story:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 13%, network: 2 kB/s, disk: 0 kB/s } }]
     warning: stays_on_daily
@@ -89,8 +89,19 @@ cases:
     # After a whole day, this load cannot be told from noise. So the rule says what it would miss.
     says: [nothing needs changing, "in_use: { sent: 1350 kB/s }", but not for a stream]
 
-  - name: a cron job
+  - name: a guest that always receives
     story:
+      events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 5 kB/s, received: 400 kB/s } }]
+    warning: stays_on_daily
+    says:
+      - 400 kB/s received (busy from 200 kB/s)
+      - "in_use: { traffic: 1 MB/s }"
+      - not for a film that it receives at less than 1 MB/s
+    real_uses: [{ guest: 200, cpu: 3%, received: 3 MB/s }]
+
+  - name: a cron job above the threshold of its rule
+    story:
+      policy: { guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { cpu: 10% } }, *others] }
       guests:
         - { vmid: 200, kind: vm, name: noisy, cores: 2, spikes: { every: 5m, for: 40s, cpu: 28% }, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
         - *music
@@ -99,10 +110,11 @@ cases:
     says: [28 % CPU in short peaks, "in_use: { cpu: 42% }"]
     real_uses: [{ guest: 200, cpu: 3%, network: 500 kB/s }]
 
-  - name: a guest whose load wavers
+  - name: a guest whose load wavers above the threshold of its rule
     story:
+      policy: { guests: [{ match: { name: noisy }, otherwise: shutdown, in_use: { cpu: 10% } }, *others] }
       guests:
-        - { vmid: 200, kind: vm, name: noisy, cores: 2, spikes: { every: 3m, for: 1m, cpu: 21% }, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
+        - { vmid: 200, kind: vm, name: noisy, cores: 2, spikes: { every: 3m, for: 1m, cpu: 21% }, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
         - *music
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 11%, network: 0 kB/s } }]
     warning: stays_on_daily
@@ -133,10 +145,10 @@ cases:
   - name: three nodes of a cluster
     story:
       guests:
-        - { vmid: 200, kind: vm, name: k3s-1, cores: 2, host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
+        - { vmid: 200, kind: vm, name: k3s-1, cores: 2, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
         - *music
-        - { vmid: 202, kind: vm, name: k3s-2, cores: 2, habits: [{ from: "00:00", for: 24h, cpu: 18% }], host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
-        - { vmid: 203, kind: vm, name: k3s-3, cores: 2, habits: [{ from: "00:00", for: 24h, cpu: 14%, network: 120 kB/s }], host: host2, state: stopped, onboot: true, disks: [{ storage: local-lvm }] }
+        - { vmid: 202, kind: vm, name: k3s-2, cores: 8, habits: [{ from: "00:00", for: 24h, cpu: 18% }], host: host2, onboot: true, disks: [{ storage: local-lvm }] }
+        - { vmid: 203, kind: vm, name: k3s-3, cores: 8, habits: [{ from: "00:00", for: 24h, cpu: 14%, network: 240 kB/s }], host: host2, onboot: true, disks: [{ storage: local-lvm }] }
       events:
         - { at: "Mon 22:35", load: { guest: 200, cpu: 13%, network: 0 kB/s } }
         - { at: "Tue 22:40", load: { guest: 201, cpu: 3%, network: 2 MB/s } }
@@ -145,7 +157,7 @@ cases:
       - because guest 200, guest 202 and guest 203 are never idle
       - "`spot why host2`"
       - "cpu: 27%"
-      - "in_use: { cpu: 21%, sent: 180 kB/s }"
+      - "in_use: { cpu: 21%, sent: 360 kB/s }"
     never_says: [guest 201]
     pastes: 3
     real_uses: [{ guest: 200, cpu: 15%, network: 500 kB/s }]

@@ -1,8 +1,9 @@
 //! `spot check --live`: compares the policies with their cluster.
 //!
 //! It finds names without a host, rules that match no guest, needs that cannot be met, guests that
-//! cannot migrate (with the consequences), and hosts that the votes never allow to be off. None of
-//! this shows in the files. It only reads, and uses the same answers as the service. Data that
+//! cannot migrate (with the consequences) or are never idle, and hosts that the votes never allow to
+//! be off. None of this shows in the files.
+//! It only reads, and uses the same answers as the service. Data that
 //! could not be read is reported and does not count as an error of the policy.
 //!
 //! **Does not know:** the journal: a guest that `spot` stopped is shown as stopped.
@@ -20,6 +21,7 @@ use spot_planner::facts::storages::served::served_by_guest;
 use spot_planner::facts::{Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::reports::never_idle::{self, NeverIdle};
 use spot_planner::plan::{
     ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal, voters_without_journal,
     voters_without_report,
@@ -114,6 +116,7 @@ impl ClusterComparison {
         plan_without_journal(policy, &with_all_guests_running(seen), |ctx| {
             ctx.guests().for_each(|guest| comparison.add_guest(ctx, view, guest));
             comparison.warnings.extend(rule_indexes.filter_map(|at| unmatched_rule(ctx, at)));
+            comparison.warnings.extend(guests_never_idle(ctx));
         });
 
         comparison.warnings.extend(hosts_never_off(policy, view));
@@ -294,6 +297,15 @@ fn names(guests: &[MatchedGuest]) -> String {
         [] => "no guest".into(),
         some => some.iter().map(guest_label).collect::<Vec<_>>().join(", "),
     }
+}
+
+/// The guests whose idle load would keep their hosts on.
+fn guests_never_idle(ctx: &PlanContext<'_>) -> Vec<PolicyWarning> {
+    let warning = |(vmid, NeverIdle { sentence, remedy })| {
+        let about = WarningSubject::Guests(rule_index(ctx, ctx.guest(vmid)?)?);
+        Some(PolicyWarning { topic: Topic::NeverIdle(vmid), about, sentence, remedy })
+    };
+    never_idle::by_histories(ctx).into_iter().filter_map(warning).collect()
 }
 
 /// The hosts that should be off together, and cannot be because of their votes.

@@ -6,6 +6,9 @@ use std::time::Duration;
 
 use spot_backend::RealClock;
 use spot_model::{Answer, HostName, Observation, Question, Vmid};
+use spot_planner::facts::Facts;
+use spot_planner::ledger::Ledger;
+use spot_planner::plan::reports::never_idle;
 use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::PveBackend;
@@ -168,6 +171,12 @@ fn quick_questions(
     let guests =
         seen.guests.iter().filter(|(_, guest)| !guest.template && reads_guests_on(&guest.host));
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
+    questions.extend(never_idle::questions(&Facts::new(
+        policy,
+        seen,
+        &Ledger::default(),
+        seen.at.civil,
+    )));
     questions
 }
 

@@ -70,9 +70,13 @@ impl DraftComparison {
             !has_warning && kept_before.as_ref().is_some_and(|kept| !kept.contains(vmid))
         });
 
+        // A guest that is never idle is named at every edit, because that is where its rule goes.
+        let is_shown = |topic: &Topic| {
+            matches!(topic, Topic::NeverIdle(_)) || old.iter().all(|known| known.topic != *topic)
+        };
         let warnings = new
             .into_iter()
-            .filter(|finding| old.iter().all(|known| known.topic != finding.topic))
+            .filter(|finding| is_shown(&finding.topic))
             .filter(|finding| is_worth_a_warning(&finding.topic, before, after, &view.seen))
             .map(|finding| (finding.about, (finding.sentence, finding.remedy)))
             .collect();

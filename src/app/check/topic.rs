@@ -35,6 +35,7 @@ pub enum Topic {
     UnknownNeed(Match, NeededGuest),
     UnknownStorage(Vmid, String),
     KeepsHostOn(Vmid),
+    NeverIdle(Vmid),
     ShutDownInsteadOfMoved(Vmid),
     HibernatesNoGuest(Match),
 }

@@ -277,6 +277,7 @@ impl OfflineState {
                 rule: None,
                 rule_advice: None,
                 in_use: None,
+                never_idle: None,
                 needs: Vec::new(),
                 started_on_request: false,
                 needed_by: Vec::new(),

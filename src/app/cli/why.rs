@@ -147,6 +147,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     for line in lines {
         out += &console.paragraph("  ", "    ", &line);
     }
+    out += &show::never_idle(console, status, |other| other.vmid == guest.vmid);
 
     let problems: Vec<_> = report.problems.iter().filter(|problem| !problem.accepted).collect();
     let blocks: Vec<_> = report

@@ -88,12 +88,18 @@ pub(super) async fn observe_guest_configs(
     doctor: &DoctorContext<'_>,
     guests: impl Iterator<Item = Vmid>,
 ) -> anyhow::Result<Observation> {
-    let mut seen = doctor.seen.clone();
     let is_readable = |guest: &Vmid| {
-        seen.guests.get(guest).is_some_and(|observed| seen.is_member(&observed.host))
+        doctor.seen.guests.get(guest).is_some_and(|observed| doctor.seen.is_member(&observed.host))
     };
-    let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
+    observe_more(doctor, guests.filter(is_readable).map(Question::Guest).collect()).await
+}
 
+/// What the doctor has observed, with the answers to further `questions`.
+pub(super) async fn observe_more(
+    doctor: &DoctorContext<'_>,
+    questions: Vec<Question>,
+) -> anyhow::Result<Observation> {
+    let mut seen = doctor.seen.clone();
     if !questions.is_empty() {
         let clock = spot_backend::RealClock::trusted();
         let mut backend = connect::backend(doctor.config, doctor.policy, clock)?;

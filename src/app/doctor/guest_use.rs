@@ -1,11 +1,13 @@
-//! Whether `spot` can see the use of the guests that it would wait for.
+//! Whether `spot` can see the use of the guests that it would wait for, and whether they are ever
+//! idle.
 
 use spot_model::Door;
 use spot_planner::facts::Facts;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::checks::{is_judged_by_load, uncounted_traffic};
+use spot_planner::plan::reports::never_idle;
 
-use super::door_addresses::{observe_guest_configs, with_resolved_guest};
+use super::door_addresses::{observe_guest_configs, observe_more, with_resolved_guest};
 use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) async fn guest_use(
@@ -24,9 +26,17 @@ pub(super) async fn guest_use(
         facts.guests().filter(|guest| is_judged_by_load(&facts, *guest)).collect();
     let with_configs =
         observe_guest_configs(doctor, by_load.iter().map(|guest| guest.vmid)).await?;
+    let with_histories = observe_more(doctor, never_idle::questions(&facts)).await?;
 
-    let mut results = findings
-        .start("guest_use", "the rules and configurations of the guests that spot may stop");
+    let mut results = findings.start(
+        "guest_use",
+        "the rules, configurations and past load of the guests that spot may stop",
+    );
+    for (_, found) in
+        never_idle::by_histories(&Facts::new(policy, &with_histories, &ledger, seen.at.civil))
+    {
+        results.warning(found.sentence, found.remedy);
+    }
     for guest in by_load {
         if let Some(finding) = uncounted_traffic(&with_configs, guest) {
             results.add_block(FindingState::Warning, finding);

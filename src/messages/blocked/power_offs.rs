@@ -114,6 +114,11 @@ pub(super) const ROWS: &[Row] = &[
         "log out there, or [spot down {host}]; to ignore logins, set `inhibit: {logins: false}` for {host}",
     ),
     (
+        "task_running/traffic",
+        "{host} itself is sending data, for example from a share; spot waits for that until {until} at the latest",
+        "wait, or [spot down {host}]; to ignore such traffic, set `inhibit: {traffic: false}` for {host}",
+    ),
+    (
         "ha",
         "the HA manager still counts {sids} as active on {host}; at a shutdown ({policy}) {what}",
         "`ha-manager status` shows their state; migrate them, or `ha-manager set {sid} --state ignored`",

@@ -6,5 +6,6 @@ pub mod pools;
 pub mod readiness;
 pub mod sender;
 pub mod spare;
+pub mod traffic;
 pub mod wake_card;
 pub mod ways;

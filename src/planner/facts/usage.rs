@@ -2,5 +2,8 @@
 
 pub mod activity;
 pub mod idle_level;
+pub(crate) mod idle_watch;
 pub mod load;
+pub mod peaks;
+pub mod thresholds;
 pub mod waits;

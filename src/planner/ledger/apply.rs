@@ -156,6 +156,7 @@ impl Ledger {
             | Entry::WakeCardSeen { host, .. }
             | Entry::HealthSeen { host, .. }
             | Entry::LoginsChanged { host, .. }
+            | Entry::TrafficChanged { host, .. }
             | Entry::UpkeepTried { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
@@ -312,6 +313,8 @@ impl Ledger {
             | Entry::DoorReconnecting { .. }
             | Entry::ConditionChanged { .. }
             | Entry::UseChanged { .. }
+            | Entry::IdleLevelLearned { .. }
+            | Entry::IdlePeaksLearned { .. }
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
             // Only its effects change the ledger.

@@ -71,6 +71,7 @@ impl super::Ledger {
             }
             correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
             correction.shift(host.joined_before_loss.iter_mut().chain(&mut host.login_since));
+            correction.shift(&mut host.sends_since);
             correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.plug_restored));
             let holds = host.hold.iter_mut().chain(&mut host.drain_during_freeze);
             correction.shift(holds.map(|hold| &mut hold.since));

@@ -477,6 +477,11 @@ pub enum Entry {
         host: HostName,
         logged_in: bool,
     },
+    /// The host sends data of its own, such as a film from a share, or no longer does.
+    TrafficChanged {
+        host: HostName,
+        sends: bool,
+    },
     /// The ZFS pools or the certificates of a host have changed.
     HealthSeen {
         host: HostName,
@@ -629,6 +634,16 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         guest: Option<Vmid>,
         quiet_since: Option<Timestamp>,
+    },
+    /// PVE's history shows what a guest draws while nobody uses it.
+    IdleLevelLearned {
+        guest: Vmid,
+        level: super::IdleLevel,
+    },
+    /// A guest has short peaks of this height around the clock, or no longer has any.
+    IdlePeaksLearned {
+        guest: Vmid,
+        cpu_percent: Option<u32>,
     },
     /// A host stays on for a guest that is or may be in use, and `until` then at the latest if that is set.
     SleepPostponed {

@@ -131,6 +131,9 @@ pub struct HostRecord {
     /// When a login was first seen since there was none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub login_since: Option<Timestamp>,
+    /// When it was first seen to send data of its own, since it last sent none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sends_since: Option<Timestamp>,
     /// Its freeze, or else its drain.
     #[serde(rename = "mark")]
     pub hold: Option<HoldRecord>,
@@ -510,6 +513,7 @@ impl HostRecord {
             Entry::WakeVouched { print, .. } => self.set_proof(print),
             Entry::WakeCardSeen { card, wol, .. } => self.card.seen(card, *wol),
             Entry::LoginsChanged { logged_in, .. } => self.login_since = logged_in.then_some(at),
+            Entry::TrafficChanged { sends, .. } => self.sends_since = sends.then_some(at),
             Entry::HealthSeen { health, .. } => self.upkeep.update(health.clone()),
             Entry::UpkeepTried { chore, until, .. } => self.upkeep.tried(*chore, *until),
             Entry::WayTried { way, woke, .. } => {
@@ -584,6 +588,7 @@ impl HostRecord {
 
         self.set_membership(at, false);
         self.login_since = None;
+        self.sends_since = None;
         self.expected = None;
         self.declined = None;
         self.failures.remove(&AttemptKind::PowerOff);

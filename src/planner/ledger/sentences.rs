@@ -50,6 +50,8 @@ impl Entry {
             | Entry::GuestRestartedByHook { guest }
             | Entry::GuestStartedByScript { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
+            | Entry::IdleLevelLearned { guest, .. }
+            | Entry::IdlePeaksLearned { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
@@ -190,6 +192,7 @@ impl fmt::Display for Entry {
             Entry::HostProcessor { host, processor } => hosts::processor(host, processor),
             Entry::StoragesMissing { host, storages } => hosts::storages_missing(host, storages),
             Entry::LoginsChanged { host, logged_in } => hosts::logins_changed(host, *logged_in),
+            Entry::TrafficChanged { host, sends } => hosts::traffic_changed(host, *sends),
             Entry::HealthSeen { host, health } => hosts::health(host, health),
             Entry::UpkeepTried { host, chore, .. } => hosts::upkeep_due(host, *chore),
             Entry::EnergyCounted { used, .. } => hosts::energy_used(used),
@@ -199,6 +202,10 @@ impl fmt::Display for Entry {
             Entry::PoolSpares { host, .. } => demand::pool_spares(host),
             Entry::UseChanged { host, guest, quiet_since } => {
                 demand::use_changed(host, *guest, *quiet_since)
+            }
+            Entry::IdleLevelLearned { guest, level } => demand::idle_level(*guest, level),
+            Entry::IdlePeaksLearned { guest, cpu_percent } => {
+                demand::idle_peaks(*guest, *cpu_percent)
             }
             Entry::SleepPostponed { host, guest, is_in_use, until, .. } => {
                 demand::sleep_postponed(host, *guest, *is_in_use, *until)

@@ -1,10 +1,10 @@
-//! When guests and hosts were last in use, and which sleeps wait for the end of a use.
+//! When guests and hosts were last in use, what guests draw while they are not, and which sleeps wait for the end of a use.
 
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{HostName, Vmid};
+use spot_model::{GuestLoad, HostName, Vmid};
 
 use super::entry::{Entry, Postponement};
 
@@ -13,6 +13,52 @@ use super::entry::{Entry, Postponement};
 pub enum LastUse {
     Ongoing,
     Ended(Timestamp),
+}
+
+/// The lowest steady load of a guest. It is rounded, so that it is journaled only when it really
+/// changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IdleLevel {
+    pub cpu_percent: u32,
+    pub bytes_per_second: u64,
+    pub sent_per_second: u64,
+    pub received_per_second: u64,
+    /// The end of the whole day after which it has counted.
+    pub day_ended: Timestamp,
+}
+
+impl IdleLevel {
+    pub fn new(load: GuestLoad, day_ended: Timestamp) -> IdleLevel {
+        let in_kilobytes = |rate: f64| ((rate / 1e3).round() as u64).saturating_mul(1_000);
+        IdleLevel {
+            cpu_percent: (load.cpu * 100.0).round() as u32,
+            bytes_per_second: in_kilobytes(load.bytes_per_second),
+            sent_per_second: in_kilobytes(load.sent_per_second),
+            received_per_second: in_kilobytes(load.received_per_second),
+            day_ended,
+        }
+    }
+
+    /// This level, lowered to `load` wherever that is less.
+    pub fn at_most(self, load: GuestLoad) -> IdleLevel {
+        let other = IdleLevel::new(load, self.day_ended);
+        IdleLevel {
+            cpu_percent: self.cpu_percent.min(other.cpu_percent),
+            bytes_per_second: self.bytes_per_second.min(other.bytes_per_second),
+            sent_per_second: self.sent_per_second.min(other.sent_per_second),
+            received_per_second: self.received_per_second.min(other.received_per_second),
+            day_ended: self.day_ended,
+        }
+    }
+
+    pub fn load(&self) -> GuestLoad {
+        GuestLoad {
+            cpu: f64::from(self.cpu_percent) / 100.0,
+            bytes_per_second: self.bytes_per_second as f64,
+            sent_per_second: self.sent_per_second as f64,
+            received_per_second: self.received_per_second as f64,
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +74,11 @@ pub struct Uses {
     pub lease_ends: BTreeMap<Vmid, Timestamp>,
     /// When the schedule of each host was resumed after a pause, since it last went off.
     pub resumed: BTreeMap<HostName, Timestamp>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub idle_levels: BTreeMap<Vmid, IdleLevel>,
+    /// The height of the short peaks that each guest has around the clock, in percent.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub idle_peaks: BTreeMap<Vmid, u32>,
 }
 
 impl Uses {
@@ -43,6 +94,15 @@ impl Uses {
                 match guest {
                     Some(guest) => self.guests.insert(*guest, last),
                     None => self.hosts.insert(host.clone(), last),
+                };
+            }
+            Entry::IdleLevelLearned { guest, level } => {
+                self.idle_levels.insert(*guest, *level);
+            }
+            Entry::IdlePeaksLearned { guest, cpu_percent } => {
+                match cpu_percent {
+                    Some(percent) => self.idle_peaks.insert(*guest, *percent),
+                    None => self.idle_peaks.remove(guest),
                 };
             }
             Entry::SleepPostponed { host, guest, is_in_use, postponement, .. } => {
@@ -70,6 +130,8 @@ impl Uses {
                 self.guests.remove(guest);
                 self.spikes.remove(guest);
                 self.lease_ends.remove(guest);
+                self.idle_levels.remove(guest);
+                self.idle_peaks.remove(guest);
             }
             _others => {}
         }

@@ -9,6 +9,7 @@ pub mod hibernated_backups;
 pub mod immobile_guests;
 pub(super) mod lost_backups;
 pub(super) mod missed_backups;
+pub mod never_idle;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;

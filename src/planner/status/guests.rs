@@ -17,6 +17,7 @@ use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
 use crate::facts::input::dependencies::Dependencies;
 use crate::facts::input::storage_servers::StorageServers;
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
+use crate::plan::reports::never_idle::NeverIdle;
 use crate::plan::{GuestUse, ImmobileGuest, Plan};
 
 codes! {
@@ -58,6 +59,9 @@ pub struct GuestView {
     pub rule_advice: Option<String>,
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
     pub in_use: Option<GuestUse>,
+    /// Set while it is in use, if even its idle load counts as use.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub never_idle: Option<NeverIdle>,
     /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
@@ -268,6 +272,7 @@ pub(super) fn guests(
             left_off,
             asked,
             in_use: plan.reports.in_use.get(&vmid).copied(),
+            never_idle: plan.reports.never_idle.get(&vmid).cloned(),
             ..GuestView::of(vmid, guest, record, policy.zip(matcher.as_ref()))
         });
     }
@@ -347,14 +352,16 @@ impl GuestView {
     /// The sentence that names the thresholds and the condition by which this guest counts as in
     /// use. `None` if it is not in use.
     pub fn use_signs(&self) -> Option<String> {
-        let GuestUse { cpu_percent, bytes_per_second, sent_bytes_per_second, .. } = self.in_use?;
+        let in_use = self.in_use?;
         let when = self.rule.as_ref().and_then(|rule| rule.in_use_when.as_ref());
-        let rate = bytes_per_second.map(BytesPerSecond);
-        let sent = sent_bytes_per_second.map(BytesPerSecond);
+        let rate = in_use.bytes_per_second.map(BytesPerSecond);
+        let sent = in_use.sent_bytes_per_second.map(BytesPerSecond);
+        let received = in_use.received_bytes_per_second.map(BytesPerSecond);
         let signs = [
-            cpu_percent.map(|percent| format!("at {percent} % CPU usage or more")),
+            in_use.cpu_percent.map(|percent| format!("at {percent} % CPU usage or more")),
             rate.map(|rate| format!("at {rate} or more of network and disk traffic")),
             sent.map(|rate| format!("while it sends {rate} or more")),
+            received.map(|rate| format!("while it receives {rate} or more")),
             when.map(|condition| format!("while {condition} is true or its signal cannot be read")),
         ];
 
@@ -405,6 +412,7 @@ impl GuestView {
             started_on_request: record
                 .is_some_and(|record| record.started_on_request && record.runs().is_some()),
             in_use: None,
+            never_idle: None,
             rule: rule.map(GuestRuleView::from),
             rule_advice,
             needs: Vec::new(),

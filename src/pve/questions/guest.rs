@@ -172,6 +172,7 @@ impl ApiJob<'_> {
                     running: job.running,
                     disabled: job.disabled,
                     error: job.error,
+                    last_run: job.last_run,
                 });
             }
         }

@@ -271,6 +271,7 @@ pub struct Replication {
     pub synced: bool,
     pub disabled: bool,
     pub error: Option<String>,
+    pub last_run: Option<spot_model::ReplicationRun>,
 }
 
 pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
@@ -284,6 +285,12 @@ pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
         pid: Option<u64>,
         #[serde(default, deserialize_with = "number")]
         last_sync: Option<u64>,
+        #[serde(default, deserialize_with = "number")]
+        last_try: Option<u64>,
+        #[serde(default, deserialize_with = "number")]
+        next_sync: Option<u64>,
+        #[serde(default)]
+        duration: super::Scalar,
         #[serde(default, deserialize_with = "flag")]
         disable: Option<bool>,
         #[serde(default, deserialize_with = "text")]
@@ -292,8 +299,19 @@ pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
         error: Option<String>,
     }
 
+    let time = |seconds: Option<u64>| {
+        spot_model::outside_time::from_seconds(seconds.filter(|seconds| *seconds > 0)?)
+    };
     let parse = |entry: Entry| {
+        let seconds = entry.duration.real().unwrap_or_default();
+        let last_run = time(entry.last_try).map(|began| spot_model::ReplicationRun {
+            began,
+            took: std::time::Duration::try_from_secs_f64(seconds).unwrap_or_default(),
+            next: time(entry.next_sync),
+        });
+
         Ok(Replication {
+            last_run,
             guest: vmid(entry.guest).ok_or("a replication job without a guest")?,
             target: entry.target.ok_or("a replication job without a target")?,
             running: entry.pid.is_some_and(|pid| pid > 0),

@@ -54,6 +54,8 @@ pub struct GuestResource {
     pub carried_bytes: Option<u64>,
     /// The part of that which it has sent over the network.
     pub sent_bytes: u64,
+    /// The part which it has received.
+    pub received_bytes: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -233,6 +235,7 @@ fn guest<'a>(
         ha: entry.hastate.filter(|state| !matches!(&**state, "" | "ignored")).map(Cow::into_owned),
         uptime_seconds: entry.uptime,
         sent_bytes: entry.netout.unwrap_or(0),
+        received_bytes: entry.netin.unwrap_or(0),
         carried_bytes: [entry.netin, entry.netout, entry.diskread, entry.diskwrite]
             .into_iter()
             .flatten()

@@ -70,11 +70,14 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::HealthSeen { .. }
         | Entry::HostEquipped { .. }
         | Entry::HostProcessor { .. }
+        | Entry::IdleLevelLearned { .. }
+        | Entry::IdlePeaksLearned { .. }
         | Entry::InventorySeen { .. }
         | Entry::LoginsChanged { .. }
         | Entry::MappingShared { .. }
         | Entry::StartupMeasured { .. }
         | Entry::StoragesMissing { .. }
+        | Entry::TrafficChanged { .. }
         | Entry::VotesSeen { .. }
         | Entry::WakeCardSeen { .. }
         | Entry::WakeProven { .. }

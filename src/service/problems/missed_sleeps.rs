@@ -3,8 +3,8 @@
 //! never idle look the same for one night.
 //!
 //! [`demand`] says what keeps a host on in one turn, and [`nights`] counts the sleeps that it has
-//! missed. [`loads`] remembers the load of guests, [`pattern`] judges it, [`remedy`] words the
-//! warning, and [`rule`] prints a rule to paste. [`daily_losses`] reports hours that are lost without
+//! missed. [`loads`] remembers the load of guests, [`pattern`] judges it, and [`remedy`] words
+//! the warning. [`daily_losses`] reports hours that are lost without
 //! a missed sleep. No decision about power depends on any of this.
 
 mod daily_losses;
@@ -13,7 +13,6 @@ mod loads;
 mod nights;
 mod pattern;
 mod remedy;
-mod rule;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

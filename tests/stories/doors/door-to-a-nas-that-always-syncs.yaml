@@ -1,4 +1,4 @@
-# A guest sends 100 kB/s without end. That keeps its host on after the door, and the owner is warned after a day. With
+# A guest sends 250 kB/s without end. That keeps its host on after the door, and the owner is warned after a day. With
 # `sent: ignore` the host sleeps, and the next wake is short.
 home: reference
 hosts: [{ name: host2, state: off }]
@@ -16,7 +16,7 @@ policy:
 begins: Mon 19:40
 events:
   - { at: "Mon 19:45", door: films }
-  - { at: "Mon 19:49", load: { guest: 200, network: 100 kB/s } }
+  - { at: "Mon 19:49", load: { guest: 200, network: 250 kB/s } }
   - { at: "Mon 23:00", service_down: 2m }
   - { at: "Tue 21:00", policy: { guests: [{ match: { vmid: [200] }, prefer: [host3], otherwise: shutdown, in_use: { sent: ignore } }] } }
   - { at: "Tue 23:00", door: films }

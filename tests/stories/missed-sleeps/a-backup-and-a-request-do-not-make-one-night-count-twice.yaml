@@ -19,7 +19,7 @@ policy:
     - { name: backups, hosts: [host2], for_backups: { storage: local } }
 begins: Mon 21:30
 events:
-  - { at: "Mon 22:10", load: { guest: 200, cpu: 18% } }
+  - { at: "Mon 22:10", load: { guest: 200, cpu: 50% } }
   - { at: "Tue 00:30", up: host2, for: 30m }
   - { at: "Wed 00:30", up: host2, for: 30m }
 ends: Wed 06:00

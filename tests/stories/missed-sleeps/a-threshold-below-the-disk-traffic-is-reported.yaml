@@ -16,8 +16,8 @@ policy:
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
-  - { at: "Mon 17:10", load: { guest: 200, cpu: 4%, network: 40 kB/s, disk: 150 kB/s } }
-  - { at: "Wed 18:00", policy: { guests: [{ match: { vmid: [200] }, otherwise: shutdown, in_use: { traffic: 100 kB/s, sent: 100 kB/s } }] } }
+  - { at: "Mon 17:10", load: { guest: 200, cpu: 4%, network: 240 kB/s, disk: 500 kB/s } }
+  - { at: "Wed 18:00", policy: { guests: [{ match: { vmid: [200] }, otherwise: shutdown, in_use: { traffic: 600 kB/s, sent: 600 kB/s } }] } }
 ends: Fri 06:00
 expect:
   - { from: "Tue 22:55", until: "Tue 23:30", warned: [stays_on_daily], of: [host2] }

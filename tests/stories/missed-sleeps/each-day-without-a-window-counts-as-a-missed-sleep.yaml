@@ -17,7 +17,7 @@ policy:
     - { name: hours, hosts: [host2], run: [{ from: "Mon 22:00", for: 1h }] }
 begins: Mon 21:30
 events:
-  - { at: "Mon 22:10", load: { guest: 200, cpu: 18% } }
+  - { at: "Mon 22:10", load: { guest: 200, cpu: 50% } }
 ends: Wed 00:00
 expect:
   - { from: "Mon 21:30", until: "Tue 22:55", at_most: { notices: 0 } }

@@ -17,7 +17,7 @@ policy:
   accept: [{ problem: stays_on_daily, of: host2 }]
 begins: Mon 21:30
 events:
-  - { at: "Mon 21:50", load: { guest: 200, cpu: 18% } }
+  - { at: "Mon 21:50", load: { guest: 200, cpu: 50% } }
 ends: Thu 07:00
 expect:
   - { from: "Mon 21:45", on: [host2], at_most: { notices: 0 } }

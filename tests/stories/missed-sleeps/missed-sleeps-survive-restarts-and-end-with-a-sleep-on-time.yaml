@@ -16,12 +16,12 @@ policy:
     - { name: hours, hosts: [host2], run: [{ from: "06:00", to: "01:00" }] }
 begins: Mon 21:30
 events:
-  - { at: "Mon 21:50", load: { guest: 200, cpu: 18% } }
+  - { at: "Mon 21:50", load: { guest: 200, cpu: 50% } }
   - { at: "Tue 12:00", service_down: 3h }
   - { at: "Wed 03:00", service_down: 5m }
   - { at: "Thu 12:00", service_down: 5m }
   - { at: "Fri 01:30", down: host2, yes: true }
-  - { at: "Fri 12:00", policy: { guests: [{ match: { any: true }, otherwise: shutdown, in_use: { cpu: 27% } }] } }
+  - { at: "Fri 12:00", policy: { guests: [{ match: { any: true }, otherwise: shutdown, in_use: { cpu: 75% } }] } }
 ends: Sat 02:00
 expect:
   - { from: "Mon 21:30", until: "Wed 00:55", at_most: { notices: 0 } }

@@ -9,7 +9,9 @@ use spot_planner::status::{
     StateCode, Status, WhyView, WindowView,
 };
 
-use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_accept};
+use super::sections::{
+    blocks, bookings, hosts_kept_on, in_progress, never_idle, problems_to_accept,
+};
 use super::{screen, section};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped};
@@ -33,6 +35,7 @@ pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
         facts(console, why, &problems),
         in_progress(console, &why.operations, std::slice::from_ref(host)),
         problems_to_accept(console, &why.problems),
+        never_idle(console, status, |guest| guest.host == host.name),
         blocks(console, &other_blocks),
         bookings(console, &why.bookings),
         hosts_kept_on(console, &status.staying_guests(host)),

@@ -3,7 +3,7 @@
 use spot_messages::{BlockCode, Text};
 use spot_planner::status::{
     BlockView, BookingView, CarrierView, GuestView, HostView, ImmobileGuestView, OperationView,
-    OtherwiseCode, Problem, Purpose, PurposeCode, VoterView,
+    OtherwiseCode, Problem, Purpose, PurposeCode, Status, VoterView,
 };
 
 use super::section;
@@ -77,6 +77,28 @@ pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
         out += &format!("\n      {}\n", escaped(&problem.accept_line()));
     }
     section(console, "PROBLEMS", &out)
+}
+
+/// Those of the `wanted` guests that are never idle, each with the rule to paste. Once their host has
+/// missed its sleep, that problem has the rules instead.
+pub fn never_idle(
+    console: &Console,
+    status: &Status,
+    wanted: impl Fn(&GuestView) -> bool,
+) -> String {
+    let is_reported = |guest: &GuestView| {
+        status.problems.iter().any(|problem| {
+            problem.code == BlockCode::StaysOnDaily && problem.host.as_ref() == Some(&guest.host)
+        })
+    };
+
+    let mut out = String::new();
+    let guests = status.guests.iter().filter(|guest| wanted(guest) && !is_reported(guest));
+    for found in guests.filter_map(|guest| guest.never_idle.as_ref()) {
+        out += &console.paragraph("  ", "  ", &console.text(&found.sentence.as_str().into()));
+        out += &remedy_line(console, &found.remedy.as_str().into());
+    }
+    section(console, "NEVER IDLE", &out)
 }
 
 /// The heading of the blocks that keep `spot` from doing something.

@@ -31,6 +31,7 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         rule: None,
         rule_advice: None,
         in_use: None,
+        never_idle: None,
         needs: Vec::new(),
         started_on_request: false,
         needed_by: Vec::new(),

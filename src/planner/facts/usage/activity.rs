@@ -11,12 +11,14 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{
-    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadFigures, LoadGap, LoadRecord, LoadSample,
-    LoadStretch, Observation, Question, Tier, Vmid,
+    Answer, Cpu, GuestActivity, GuestKind, GuestLoad, HostName, LoadFigures, LoadGap, LoadRecord,
+    LoadSample, LoadStretch, Observation, Question, Tier, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, InUse, Policy, UseSettings};
 
-use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
+use super::idle_watch;
+use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, UseState};
+use super::thresholds::Thresholds;
 use crate::facts::{Facts, Guest, GuestPhase};
 use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, StopCause};
 
@@ -57,9 +59,27 @@ pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
 
 /// The thresholds from which a guest has load. There are none if only its signal counts.
 pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
+    thresholds_at(facts, guest, cores(guest), idle_watch::level(facts, guest))
+}
+
+/// The thresholds that a guest would have without an idle level.
+pub(super) fn plain_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
+    thresholds_at(facts, guest, cores(guest), GuestLoad::default())
+}
+
+/// The thresholds of a guest if it has so many processors and this idle `level`.
+pub(crate) fn thresholds_at(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    cores: u32,
+    level: GuestLoad,
+) -> Thresholds {
     let Some(settings) = use_settings(guest) else { return Thresholds::default() };
-    let cores = guest.cpu.map_or(1, |cpu| cpu.cores);
-    Thresholds::of(settings, idle_rule(facts, &guest.host), cores)
+    Thresholds::of(settings, idle_rule(facts, &guest.host), cores, level)
+}
+
+fn cores(guest: Guest<'_>) -> u32 {
+    guest.cpu.map_or(1, |cpu| cpu.cores)
 }
 
 /// The load of a guest as far as it has been watched.
@@ -194,6 +214,7 @@ pub fn observe(
 
     activity.guests.clear();
     activity.hosts.clear();
+    activity.idle.clear();
     if !may_any_use_matter(policy, ledger) {
         return activity;
     }
@@ -221,8 +242,15 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
         };
         let record = next_guest_record(facts, guest, previous);
 
+        let watch = before.idle.get(&guest.vmid).cloned();
+        let is_resting = is_resting(facts, guest);
+        let watch = idle_watch::observe(facts, guest, watch, record.figures, is_resting);
+        activity.idle.extend(watch.map(|watch| (guest.vmid, watch)));
+
         // Most guests never have load, and there may be thousands of them.
-        let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
+        let is_quiet = record.stretch.is_none()
+            && record.peak_since.is_none()
+            && record.sample == LoadSample::Quiet;
         if is_quiet && !may_have_missed_a_burst(facts, guest, &record) {
             continue;
         }
@@ -250,15 +278,19 @@ fn next_guest_record(facts: &Facts<'_>, guest: Guest<'_>, previous: LoadRecord) 
     let previous = ended_with_host(facts, guest, &previous).unwrap_or(previous);
     let figures = guest_figures(facts, guest, &previous);
     let sample = guest_sample(facts, guest, figures);
+    let is_usual_peak =
+        || figures.is_some_and(|figures| idle_watch::is_usual_peak(facts, guest, figures));
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
         load::after_load_at_start(previous, facts.now)
+    } else if sample == LoadSample::Load && is_usual_peak() {
+        load::after_usual_peak(previous, facts.now)
     } else {
         load::after_sample(previous, sample, facts.now)
     };
 
     let record = LoadRecord {
         figures: figures.filter(|_| !is_starting(facts, guest) && !is_resting(facts, guest)),
-        last_load: if sample == LoadSample::Load { figures } else { record.last_load },
+        last_load: if record.sample == LoadSample::Load { figures } else { record.last_load },
         ..record
     };
     with_gap(facts, guest, record)
@@ -410,11 +442,7 @@ fn guest_figures(
     let may_include_a_copy = previous.sample == LoadSample::Unmeasured
         || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
     let traffic = if may_include_a_copy { None } else { guest.traffic };
-    Some(LoadFigures {
-        cpu: guest.cpu?,
-        bytes_per_second: traffic.and_then(|traffic| traffic.bytes_per_second),
-        sent_per_second: traffic.and_then(|traffic| traffic.sent_per_second),
-    })
+    Some(LoadFigures::new(guest.cpu?, traffic))
 }
 
 fn load_sample(
@@ -422,17 +450,18 @@ fn load_sample(
     figures: Option<LoadFigures>,
     thresholds: Thresholds,
 ) -> LoadSample {
-    let Some(LoadFigures { cpu, bytes_per_second: rate, sent_per_second: sent }) = figures else {
-        return LoadSample::Unmeasured;
-    };
-
-    if thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64, sent.unwrap_or(0) as f64) {
+    let Some(figures) = figures else { return LoadSample::Unmeasured };
+    if thresholds.is_load(&figures.load()) {
         return LoadSample::Load;
     }
 
     let has_rate_threshold = thresholds.bytes_per_second.or(thresholds.sent_per_second).is_some();
     let needs_rate = has_rate_threshold && guest.traffic.is_some();
-    if needs_rate && rate.is_none() { LoadSample::Awaited } else { LoadSample::Quiet }
+    if needs_rate && figures.bytes_per_second.is_none() {
+        LoadSample::Awaited
+    } else {
+        LoadSample::Quiet
+    }
 }
 
 /// Whether a guest is being backed up, replicated or migrated.
@@ -464,23 +493,29 @@ fn host_sample(
     };
     let guest_millicores: u64 = facts
         .guests_on(host)
-        .filter(|guest| is_measured_separately(activity, *guest))
+        .filter(|guest| is_measured_separately(facts, activity, *guest))
         .filter_map(|guest| guest.cpu)
         .map(|cpu| cpu.used_millicores)
         .sum();
     let cpu = Cpu { used_millicores: cpu.used_millicores.saturating_sub(guest_millicores), ..cpu };
 
-    let is_load = load::share(cpu) >= f64::from(idle.below_percent) / 100.0;
+    let figures = LoadFigures::new(cpu, None);
+    let is_load = figures.load().cpu >= f64::from(idle.below_percent) / 100.0;
     let sample = if is_load { LoadSample::Use } else { LoadSample::Quiet };
-    (sample, Some(LoadFigures { cpu, bytes_per_second: None, sent_per_second: None }))
+    (sample, Some(figures))
 }
 
 /// Whether the load of a guest is subtracted from that of its host. It is if the guest's rule
-/// ignores load or has its own thresholds, or if the guest's own record already judges this load.
-fn is_measured_separately(activity: &GuestActivity, guest: Guest<'_>) -> bool {
-    let sample = activity.guests.get(&guest.vmid).map(|record| record.sample);
+/// ignores load or has its own thresholds, if its idle level has raised the default, or if the
+/// guest's own record already judges this load.
+fn is_measured_separately(facts: &Facts<'_>, activity: &GuestActivity, guest: Guest<'_>) -> bool {
+    let is_judged = activity.guests.get(&guest.vmid).is_some_and(|record| {
+        matches!(record.sample, LoadSample::Load | LoadSample::Unmeasured)
+            || record.peak_since.is_some()
+    });
     use_settings(guest).is_none_or(UseSettings::names_signs)
-        || matches!(sample, Some(LoadSample::Load | LoadSample::Unmeasured))
+        || thresholds(facts, guest).cpu_percent > plain_thresholds(facts, guest).cpu_percent
+        || is_judged
 }
 
 /// The uses that have begun or ended since they were last journaled.

@@ -2,91 +2,22 @@
 //!
 //! Real load is not flat: a player fetches a film in bursts, and an idle guest has a spike whenever
 //! its cron jobs run. So load is use when it lasts for more than two minutes or returns within
-//! five. A signal counts at once.
+//! five. A peak that the guest has around the clock is use only when it lasts. A signal counts at
+//! once.
 //!
 //! **Does not know:** whose load it is, or what waits for its end.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{Cpu, LoadRecord, LoadSample, LoadStretch};
-use spot_policy::{BytesPerSecond, Idle, UseSettings};
+use spot_model::{LoadRecord, LoadSample, LoadStretch};
 
-/// Unless the policy says otherwise, a guest has load from this share of its processors.
-pub const USUAL_PERCENT: u32 = 10;
-/// In a guest with many processors, this share of a single one is load. A job on a graphics card
-/// takes no more.
-const ONE_CORE_PERCENT: f64 = 90.0;
-/// A guest also has load from this much traffic over its network cards and disks. An idle one only
-/// writes its logs.
-pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
-/// A guest also has load while it sends this much over the network. Music takes
-/// about 40 kB/s, and a film 250 kB/s or more.
-pub const SENT_BYTES_PER_SECOND: u64 = 30_000;
 /// Load that lasts longer than this counts as use.
 pub const LONGEST_SPIKE: Duration = Duration::from_mins(2);
 /// Load that returns within this time counts as use, however short it is.
 pub const BURST_RETURNS_WITHIN: Duration = Duration::from_mins(5);
 /// Load that is not yet use delays a sleep by this much in all.
 pub const SPIKES_DELAY_AT_MOST: Duration = Duration::from_mins(6);
-
-/// The levels from which a guest has load. Reaching one of them is enough.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Thresholds {
-    pub cpu_percent: Option<f64>,
-    pub bytes_per_second: Option<u64>,
-    pub sent_per_second: Option<u64>,
-}
-
-impl Thresholds {
-    /// The defaults for a guest with few processors.
-    pub const USUAL: Thresholds = Thresholds {
-        cpu_percent: Some(USUAL_PERCENT as f64),
-        bytes_per_second: Some(USUAL_BYTES_PER_SECOND),
-        sent_per_second: Some(SENT_BYTES_PER_SECOND),
-    };
-
-    /// The thresholds of a guest with these settings and so many processors. `idle` is that of its
-    /// host.
-    pub fn of(settings: &UseSettings, idle: Option<Idle>, cores: u32) -> Thresholds {
-        let usual_percent = match idle {
-            Some(idle) => f64::from(idle.below_percent),
-            None => f64::from(USUAL_PERCENT).min(ONE_CORE_PERCENT / f64::from(cores.max(1))),
-        };
-        let rate =
-            |threshold, usual| settings.applied(threshold, |BytesPerSecond(rate)| rate, usual);
-
-        Thresholds {
-            cpu_percent: settings.applied(settings.cpu_percent, f64::from, usual_percent),
-            bytes_per_second: rate(settings.traffic, USUAL_BYTES_PER_SECOND),
-            sent_per_second: rate(settings.sent, SENT_BYTES_PER_SECOND),
-        }
-    }
-
-    /// Whether no load counts at all.
-    pub fn is_empty(self) -> bool {
-        self == Thresholds::default()
-    }
-
-    /// The threshold for the processors as it is shown.
-    pub fn whole_cpu_percent(self) -> Option<u32> {
-        self.cpu_percent.map(|percent| percent.round().max(1.0) as u32)
-    }
-
-    /// Whether these measurements are load. `cpu_share` is 1 if all processors are busy.
-    pub fn is_load(self, cpu_share: f64, bytes_per_second: f64, sent_per_second: f64) -> bool {
-        let reaches =
-            |rate: f64, least: Option<u64>| least.is_some_and(|least| rate >= least as f64);
-        self.cpu_percent.is_some_and(|percent| cpu_share >= percent / 100.0)
-            || reaches(bytes_per_second, self.bytes_per_second)
-            || reaches(sent_per_second, self.sent_per_second)
-    }
-}
-
-/// The share of the processors that is busy.
-pub fn share(cpu: Cpu) -> f64 {
-    cpu.used_millicores as f64 / (f64::from(cpu.cores.max(1)) * 1000.0)
-}
 
 /// Whether a guest or host is in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -110,7 +41,8 @@ impl UseState {
 /// The record after one more observation.
 pub fn after_sample(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
     let resumed = (before.sample == LoadSample::Unmeasured).then_some(now);
-    let before = LoadRecord { measured_since: resumed.or(before.measured_since), ..before };
+    let measured_since = resumed.or(before.measured_since);
+    let before = LoadRecord { measured_since, peak_since: None, ..before };
     let stretch = match sample {
         LoadSample::Use => Some(LoadStretch { is_use: true, ..with_load(before.stretch, now) }),
         LoadSample::Load => Some(with_load(before.stretch, now)),
@@ -131,6 +63,20 @@ pub fn after_sample(before: LoadRecord, sample: LoadSample, now: Timestamp) -> L
 pub fn after_load_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
     let stretch = Some(LoadStretch { since: now, until: None, is_use: false });
     LoadRecord { sample: LoadSample::Load, stretch, ..after_sample(before, LoadSample::Quiet, now) }
+}
+
+/// The record after an observation of load that is no higher than the guest's usual peaks. Unless it
+/// lasts, it leaves no trace, so it does not make a use of the next spike either.
+pub fn after_usual_peak(before: LoadRecord, now: Timestamp) -> LoadRecord {
+    let since = before.peak_since.unwrap_or(now);
+    if before.stretch.is_some_and(|stretch| stretch.until.is_none()) {
+        after_sample(before, LoadSample::Load, now)
+    } else if now > since + LONGEST_SPIKE {
+        let stretch = Some(LoadStretch { since, until: None, is_use: true });
+        after_sample(LoadRecord { stretch, ..before }, LoadSample::Load, now)
+    } else {
+        LoadRecord { peak_since: Some(since), ..after_sample(before, LoadSample::Quiet, now) }
+    }
 }
 
 /// The stretch to which load at `now` belongs.
@@ -180,14 +126,15 @@ pub fn state(record: &LoadRecord, quiet_for: Duration, now: Timestamp) -> UseSta
     let has_recent_spike = record.stretch.is_some_and(|stretch| {
         !stretch.is_use && stretch.until.is_none_or(|ended| now < ended + BURST_RETURNS_WITHIN)
     });
-    if has_recent_spike { UseState::Uncertain } else { UseState::Unused }
+    let may_last = record.peak_since.is_some();
+    if has_recent_spike || may_last { UseState::Uncertain } else { UseState::Unused }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// One observation a minute. `#` is load, `S` a signal that holds, `?` not measured, and `!` a
+    /// One observation a minute. `#` is load, `^` a usual peak, `S` a signal that holds, `?` not measured, and `!` a
     /// signal that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
     fn states_after(samples: &str) -> String {
         let mut record = LoadRecord::default();
@@ -201,7 +148,10 @@ mod tests {
             };
 
             let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
-            record = after_sample(record, sample, now);
+            record = match symbol {
+                '^' => after_usual_peak(record, now),
+                _ => after_sample(record, sample, now),
+            };
             match state(&record, Duration::from_mins(8), now) {
                 UseState::Unused => '.',
                 UseState::Uncertain => 'u',
@@ -214,26 +164,6 @@ mod tests {
     }
 
     #[test]
-    fn each_threshold_replaces_only_its_own_default() {
-        for (in_use, cores, expected) in [
-            ("wait", 4, (Some(10.0), Some(1_000_000), Some(30_000))),
-            ("wait", 18, (Some(5.0), Some(1_000_000), Some(30_000))),
-            ("{ cpu: 25% }", 18, (Some(25.0), Some(1_000_000), Some(30_000))),
-            ("{ sent: ignore }", 4, (Some(10.0), Some(1_000_000), None)),
-            ("{ when: streams > 0 }", 4, (None, None, None)),
-            ("{ when: streams > 0, traffic: 2 MB/s }", 4, (None, Some(2_000_000), None)),
-        ] {
-            let policy = spot_policy::text::must_read(&format!(
-                "hosts: {{ a: {{ tier: low }} }}\nguests: [{{ match: {{ any: true }}, in_use: {in_use} }}]"
-            ));
-            let found =
-                Thresholds::of(policy.guest_rules()[0].use_settings().unwrap(), None, cores);
-            let found = (found.cpu_percent, found.bytes_per_second, found.sent_per_second);
-            assert_eq!(found, expected, "{in_use} with {cores} cores");
-        }
-    }
-
-    #[test]
     fn load_is_use_when_it_lasts_or_returns() {
         for (what, samples, expected) in [
             ("a spike", ".#.......", ".uuuuuu.."),
@@ -242,6 +172,10 @@ mod tests {
             ("bursts", "#.....#..", "uuuuuuApp"),
             ("spikes that are further apart", "#......#.", "uuuuuu.uu"),
             ("a spike prolongs no use", "S......#......", "Appppppppuuuu."),
+            ("usual peaks", "^..^..^.", "u..u..u."),
+            ("a spike between them", "^.#.^......", "u.uuuuuu..."),
+            ("load of their height that lasts", "^^^^^..", "uuuAApp"),
+            ("a use that falls to their height", "####^^..", "uuuAAApp"),
             ("a signal", ".S.", ".Ap"),
             ("a backup begins no use", ".????.#", "......u"),
             ("nor does it join two spikes", "#???????#", "uuuuuu..u"),

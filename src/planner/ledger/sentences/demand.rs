@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use spot_model::{HostName, Hours, Vmid};
 
-use crate::ledger::OnCause;
+use crate::ledger::{IdleLevel, OnCause};
 
 pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
     // Many blocks are whole sentences about the host.
@@ -33,6 +33,25 @@ pub(super) fn use_changed(
             format!("{who} has been idle since {since:.0}")
         }
         None => format!("{who} is in use"),
+    }
+}
+
+pub(super) fn idle_level(guest: Vmid, level: &IdleLevel) -> String {
+    format!(
+        "at its quietest, guest {guest} uses {} % CPU, sends {} kB/s and receives {} kB/s",
+        level.cpu_percent,
+        level.sent_per_second / 1_000,
+        level.received_per_second / 1_000,
+    )
+}
+
+pub(super) fn idle_peaks(guest: Vmid, cpu_percent: Option<u32>) -> String {
+    match cpu_percent {
+        Some(percent) => format!(
+            "guest {guest} has short peaks of up to {percent} % CPU around the clock, which no \
+             longer count as use"
+        ),
+        None => format!("guest {guest} no longer has short peaks of CPU usage around the clock"),
     }
 }
 

@@ -87,6 +87,14 @@ pub(super) fn energy_used(used: &BTreeMap<HostName, EnergyUse>) -> String {
     format!("energy used: {}", per_host.join(", "))
 }
 
+pub(super) fn traffic_changed(host: &HostName, sends: bool) -> String {
+    if sends {
+        format!("{host} is sending data that does not come from its guests")
+    } else {
+        format!("spot no longer sees {host} send data of its own")
+    }
+}
+
 pub(super) fn logins_changed(host: &HostName, logged_in: bool) -> String {
     if logged_in {
         format!("somebody is logged in to {host}")

@@ -33,6 +33,7 @@ use super::affinity::is_following_partner;
 use super::rules::locked;
 use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
 use crate::facts::hosts::pools::suspension_warning;
+use crate::facts::hosts::traffic;
 use crate::facts::priority::outage;
 use crate::facts::{Blocked, Blocker, PlanResult, blocked};
 use crate::plan::context::PlanContext;
@@ -114,6 +115,7 @@ fn inhibitors_of(
         }
         if is_sleep && !must_go_off(ctx, host) {
             check(Inhibitor::Logins, &|| no_login(ctx, host));
+            check(Inhibitor::Traffic, &|| no_traffic(ctx, host));
         }
         check(Inhibitor::Ha, &|| ha_allows_power_off(ctx, host, phase));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
@@ -194,6 +196,27 @@ fn no_login(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 
     let block = blocked!("task_running/login", host, until = format!("{until:.0}"));
     block.part(&Blocked::CONSOLE).lasting()
+}
+
+/// Blocks while `host` sends data of its own, for as long as a login would. Its history is first
+/// read when the sleep is due, and not again once its drain has begun.
+fn no_traffic(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    if let Some(since) = traffic::since(ctx, host) {
+        let until = since + LOGIN_COUNTS_FOR;
+        let block = blocked!("task_running/traffic", host, until = format!("{until:.0}"));
+        let counts = ctx.set_timer(until).is_running();
+        return if counts { block.part(&Blocked::CONSOLE).lasting() } else { Ok(()) };
+    }
+    if ctx.wanted(host) || traffic::is_after_drain(ctx, host) || !traffic::matters(ctx, host) {
+        return Ok(());
+    }
+
+    traffic::due_questions(ctx, host).into_iter().for_each(|question| ctx.ask(question));
+    if ctx.seen.age(&Question::HostTraffic(host.clone())).is_some() {
+        Ok(())
+    } else {
+        Err(Blocker::AwaitingData)
+    }
 }
 
 fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {

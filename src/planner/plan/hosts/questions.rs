@@ -11,8 +11,8 @@ use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness, reboots};
 use crate::facts::doors::knock;
 use crate::facts::guests::{pci_mappings, state_storage};
-use crate::facts::hosts::logins;
-use crate::facts::hosts::{readiness, wake_card};
+use crate::facts::hosts::{logins, readiness, traffic, wake_card};
+use crate::facts::usage::idle_watch;
 use crate::facts::windows::cheapest;
 use crate::facts::{Blocked, blocked};
 use crate::ledger::{CountQDevice, Presence, QDevice};
@@ -63,6 +63,8 @@ const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 const REPORTS_AHEAD: Duration = Duration::from_secs(20);
 /// How often the report of a host is read while its network card keeps it on.
 const UNRELIABLE_CARD_READ_EVERY: Duration = Duration::from_secs(540);
+/// No more histories of guests are read at once, so that they do not hold up other requests.
+const HISTORIES_PER_TURN: usize = 2;
 
 pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     ask_about_votes(ctx);
@@ -71,11 +73,14 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     probe_absent_hosts(ctx);
     read_reports_before_drains(ctx);
     read_unreliable_cards(ctx);
-    read_logins(ctx);
+    read_logins_and_traffic(ctx);
     machines::ask(ctx);
 
     for guest in pci_mappings::unread(ctx) {
         ctx.ask_for_configuration(guest);
+    }
+    for guest in idle_watch::unread(ctx).take(HISTORIES_PER_TURN) {
+        ctx.ask(Question::GuestHistory(guest));
     }
     for guest in knock::unread(ctx) {
         ctx.ask_for_configuration(guest);
@@ -214,13 +219,16 @@ fn read_unreliable_cards(ctx: &PlanContext<'_>) {
 }
 
 /// Only a new report shows that a login has ended. That is also looked for while the host is needed,
-/// so that the next login gets a day of its own.
-fn read_logins(ctx: &PlanContext<'_>) {
+/// so that the next login gets a day of its own. The same holds for what a host sends.
+fn read_logins_and_traffic(ctx: &PlanContext<'_>) {
     const READ_EVERY: Duration = Duration::from_mins(10);
 
     for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
         if logins::since(ctx, host).is_some() {
             ctx.ask_every(ctx.seen.report_question(host), READ_EVERY);
+        }
+        if traffic::since(ctx, host).is_some() {
+            traffic::due_questions(ctx, host).into_iter().for_each(|question| ctx.ask(question));
         }
     }
 }

@@ -9,7 +9,7 @@ use spot_messages::list;
 use spot_model::{LoadFigures, LoadSample, Vmid};
 
 use crate::facts::usage::activity::{load_record, thresholds, use_state};
-use crate::facts::usage::load::{UseState, share};
+use crate::facts::usage::load::UseState;
 use crate::facts::usage::waits;
 use crate::plan::context::PlanContext;
 
@@ -29,6 +29,9 @@ pub struct GuestUse {
     /// The same for what it sends over the network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent_bytes_per_second: Option<u64>,
+    /// The same for what it receives.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub received_bytes_per_second: Option<u64>,
     /// Its last load that reached one of these thresholds; absent if its signal shows the use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measured: Option<MeasuredUse>,
@@ -43,14 +46,18 @@ pub struct MeasuredUse {
     pub bytes_per_second: u64,
     /// The part of that which it sent over the network.
     pub sent_bytes_per_second: u64,
+    /// The part which it received.
+    #[serde(default)]
+    pub received_bytes_per_second: u64,
 }
 
 impl From<LoadFigures> for MeasuredUse {
     fn from(figures: LoadFigures) -> MeasuredUse {
         MeasuredUse {
-            cpu_percent: (share(figures.cpu) * 100.0).round() as u32,
+            cpu_percent: (figures.load().cpu * 100.0).round() as u32,
             bytes_per_second: figures.bytes_per_second.unwrap_or(0),
             sent_bytes_per_second: figures.sent_per_second.unwrap_or(0),
+            received_bytes_per_second: figures.received_per_second.unwrap_or(0),
         }
     }
 }
@@ -72,8 +79,10 @@ impl GuestUse {
             .map(|(rate, from)| format!("{rate} of network and disk traffic (busy from {from})"));
         let sent = reached(self.sent_bytes_per_second, measured.sent_bytes_per_second)
             .map(|(rate, from)| format!("{rate} sent (busy from {from})"));
+        let received = reached(self.received_bytes_per_second, measured.received_bytes_per_second)
+            .map(|(rate, from)| format!("{rate} received (busy from {from})"));
 
-        let evidence = list(cpu.into_iter().chain(traffic.or(sent)));
+        let evidence = list(cpu.into_iter().chain(traffic.or(sent).or(received)));
         (!evidence.is_empty()).then_some(evidence)
     }
 }
@@ -120,6 +129,7 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
                 cpu_percent: thresholds.whole_cpu_percent(),
                 bytes_per_second: thresholds.bytes_per_second,
                 sent_bytes_per_second: thresholds.sent_per_second,
+                received_bytes_per_second: thresholds.received_per_second,
                 measured,
             },
         );

@@ -7,9 +7,11 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, LoadFigures, LoadSample, Observation, ObservedGuest, RunState, Vmid};
 use spot_planner::facts::usage::activity;
+use spot_planner::facts::usage::thresholds::Sign;
 use spot_planner::facts::{Facts, Guest};
+use spot_planner::plan::reports::never_idle::SignThresholds;
 
-use super::pattern::{Load, LoadPattern, STEP, Sign, SignThresholds};
+use super::pattern::{Load, LoadPattern, STEP};
 
 const KEPT_FOR: Duration = Duration::from_hours(24);
 /// A sample stands for the time until the next one, but for no longer than this.
@@ -30,8 +32,11 @@ impl JudgedLoad {
     pub fn is_outdated(&self, facts: &Facts<'_>, host: &HostName, guest: Option<Vmid>) -> bool {
         match guest.map(|vmid| facts.guest(vmid)) {
             Some(Some(guest)) => {
+                // No key sets the threshold for what it receives.
+                let present = guest_thresholds(facts, guest);
+                let differs = |sign: &Sign| present.get(sign) != self.thresholds.get(sign);
                 guest.rule.is_some_and(|rule| rule.ignores_load())
-                    || guest_thresholds(facts, guest) != self.thresholds
+                    || [Sign::Cpu, Sign::Traffic, Sign::Sent].iter().any(differs)
             }
             Some(None) => false,
             None => host_thresholds(facts, host) != self.thresholds,
@@ -87,6 +92,8 @@ impl LoadHistory {
         }
         for (vmid, guest) in &seen.guests {
             let (figures, watch) = match seen.activity.guests.get(vmid) {
+                // A peak that is no use needs no rule either.
+                Some(record) if record.peak_since.is_some() => continue,
                 Some(record) if record.stretch.is_some() => (record.figures, Watch::CLOSE),
                 Some(record) => (record.figures, Watch::LOOSE),
                 None => (quiet_figures(guest), Watch::LOOSE),
@@ -114,7 +121,7 @@ impl LoadHistory {
         if samples.len() >= SAMPLES_AT_MOST {
             samples.pop_front();
         }
-        samples.push_back(Sample { at: now, load: figures.into() });
+        samples.push_back(Sample { at: now, load: figures.load().into() });
     }
 
     /// How the load of a `guest` behaves, or without one the own load of `host`. `None` if too
@@ -155,15 +162,7 @@ impl LoadHistory {
 }
 
 fn guest_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> SignThresholds {
-    let thresholds = activity::thresholds(facts, guest);
-    [
-        (Sign::Cpu, thresholds.whole_cpu_percent().map(u64::from)),
-        (Sign::Traffic, thresholds.bytes_per_second),
-        (Sign::Sent, thresholds.sent_per_second),
-    ]
-    .into_iter()
-    .filter_map(|(sign, threshold)| Some((sign, threshold?)))
-    .collect()
+    activity::thresholds(facts, guest).shown().collect()
 }
 
 fn host_thresholds(facts: &Facts<'_>, host: &HostName) -> SignThresholds {
@@ -177,11 +176,7 @@ fn quiet_figures(guest: &ObservedGuest) -> Option<LoadFigures> {
         return None;
     }
 
-    Some(LoadFigures {
-        cpu: guest.cpu?,
-        bytes_per_second: guest.traffic.and_then(|traffic| traffic.bytes_per_second),
-        sent_per_second: guest.traffic.and_then(|traffic| traffic.sent_per_second),
-    })
+    Some(LoadFigures::new(guest.cpu?, guest.traffic))
 }
 
 /// Each load repeated for as many steps as it stands for. Polls are closer while something happens,

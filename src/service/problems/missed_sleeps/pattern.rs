@@ -1,57 +1,36 @@
 //! Says whether a load is never idle, and which thresholds would let its host sleep.
 //!
-//! A guest is busy by up to three *signs*. Each is judged on its own, and keeps its threshold unless
+//! A guest is busy by up to four *signs*. Each is judged on its own, and keeps its threshold unless
 //! the idle load reaches it, so that the new rule still notices as many real uses as it can.
 
-use std::collections::BTreeMap;
-use std::iter::repeat_n;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{LoadFigures, LoadRecord, LoadSample};
-use spot_planner::facts::usage::idle_level::{self, JUST_ABOVE_IDLE};
-use spot_planner::facts::usage::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE};
+use spot_model::{GuestLoad, LoadRecord, LoadSample, PeakWatch};
+use spot_planner::facts::usage::peaks::{self, MISSING_ONE_IN, PeakSample};
+use spot_planner::facts::usage::thresholds::{JUST_ABOVE_IDLE, Sign};
+use spot_planner::facts::usage::{idle_level, load};
+use spot_planner::plan::reports::never_idle::{Advice, Noise, SignAdvice, SignThresholds};
 
 /// The time that each [`Load`] of a series stands for. PVE measures no more often than this.
 pub(super) const STEP: Duration = Duration::from_secs(10);
 const HOUR: Duration = Duration::from_hours(1);
 /// A load is never idle if it counts as use for this share of the time. The rest allows for a lull.
 const NEVER_IDLE_SHARE: f64 = 0.8;
-/// Load still recurs hourly if it is missing in one of this many hours, because a poll can miss it.
-const MISSING_ONE_IN: usize = 10;
 /// Fewer stretches of load than this may be separate uses.
 const FEWEST_BURSTS: usize = 4;
 
-/// A measure by which a guest can be busy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Sign {
-    /// In percent.
-    Cpu,
-    /// In bytes per second, over network cards and disks.
-    Traffic,
-    /// In bytes per second.
-    Sent,
-}
-
-/// The threshold of each sign that is checked.
-pub(super) type SignThresholds = BTreeMap<Sign, u64>;
-
-/// One measurement of all signs.
+/// One measurement of all signs, in half the space of a [`GuestLoad`].
 #[derive(Clone, Copy)]
-pub(super) struct Load {
-    cpu_percent: f32,
-    bytes_per_second: f32,
-    sent_per_second: f32,
-}
+pub(super) struct Load([f32; Sign::ALL.len()]);
 
 /// How a load behaves that keeps a host on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum LoadPattern {
     /// It has the advice for each sign that is checked. At least one of them is noisy.
-    NeverIdle(BTreeMap<Sign, SignAdvice>),
+    NeverIdle(Advice),
     /// It is never idle for long, because of bursts that look like those of a use.
     Bursts,
     /// It is idle at times, like real work.
@@ -60,49 +39,15 @@ pub(super) enum LoadPattern {
     Signal,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct SignAdvice {
-    /// The lowest steady value.
-    pub level: u64,
-    /// How the idle load reaches the present threshold, if it does.
-    pub noise: Option<Noise>,
-    /// The threshold for the new rule; `None` if no use could reach one.
-    pub threshold: Option<u64>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Noise {
-    /// It stays at this value, or wavers up to it.
-    Steady(u64),
-    Peaks(u64),
-}
-
-impl From<LoadFigures> for Load {
-    fn from(figures: LoadFigures) -> Load {
-        Load {
-            cpu_percent: (load::share(figures.cpu) * 100.0) as f32,
-            bytes_per_second: figures.bytes_per_second.unwrap_or(0) as f32,
-            sent_per_second: figures.sent_per_second.unwrap_or(0) as f32,
-        }
+impl From<GuestLoad> for Load {
+    fn from(load: GuestLoad) -> Load {
+        Load(Sign::ALL.map(|sign| sign.value(&load) as f32))
     }
 }
 
-impl Sign {
-    fn value(self, load: &Load) -> f64 {
-        f64::from(match self {
-            Sign::Cpu => load.cpu_percent,
-            Sign::Traffic => load.bytes_per_second,
-            Sign::Sent => load.sent_per_second,
-        })
-    }
-
-    fn threshold_above(self, level: f64) -> Option<u64> {
-        match self {
-            Sign::Cpu => idle_level::cpu_percent_above(level).map(u64::from),
-            Sign::Traffic => Some(idle_level::traffic_above(level)),
-            Sign::Sent => Some(idle_level::sent_above(level)),
-        }
+impl Load {
+    fn of(&self, sign: Sign) -> f64 {
+        f64::from(self.0[sign as usize])
     }
 }
 
@@ -123,7 +68,7 @@ impl LoadPattern {
             return Some(LoadPattern::Varying);
         }
 
-        let advice: BTreeMap<Sign, SignAdvice> = thresholds
+        let advice: Advice = thresholds
             .iter()
             .map(|(sign, threshold)| Some((*sign, advise(*sign, *threshold, loads)?)))
             .collect::<Option<_>>()?;
@@ -141,14 +86,14 @@ impl LoadPattern {
 }
 
 fn advise(sign: Sign, present: u64, loads: &[Load]) -> Option<SignAdvice> {
-    let values: Vec<f64> = loads.iter().map(|load| sign.value(load)).collect();
+    let values: Vec<f64> = loads.iter().map(|load| load.of(sign)).collect();
     let level = idle_level::lowest_steady(values.clone(), present as f64)?;
     let mut advice =
         SignAdvice { level: level.round() as u64, noise: None, threshold: Some(present) };
 
     if let Some(value) = steady_noise(&values, level, present as f64) {
         advice.noise = Some(Noise::Steady(value.round() as u64));
-        advice.threshold = sign.threshold_above(level);
+        advice.threshold = sign.threshold_for_rule(level);
     }
 
     // Bursts of traffic raise no threshold, because players fetch in bursts. Each round raises the
@@ -158,7 +103,7 @@ fn advise(sign: Sign, present: u64, loads: &[Load]) -> Option<SignAdvice> {
         && let Some(peak) = recurring_peak(&values, threshold as f64)
     {
         advice.noise = Some(Noise::Peaks(peak.round() as u64));
-        advice.threshold = sign.threshold_above(peak);
+        advice.threshold = sign.threshold_for_rule(peak);
     }
     Some(advice)
 }
@@ -175,25 +120,14 @@ fn steady_noise(values: &[f64], level: f64, threshold: f64) -> Option<f64> {
     reached_hourly(&idle, threshold)
 }
 
-/// The height of the short peaks that reach `threshold` every hour. A peak matters only if it
-/// follows other load closely, because one alone is no use.
+/// The height of the short peaks that reach `threshold` every hour.
 fn recurring_peak(values: &[f64], threshold: f64) -> Option<f64> {
-    let mut peaks = Vec::new();
-    let mut follows_load = false;
-    for run in values.chunk_by(|value, next| (*value >= threshold) == (*next >= threshold)) {
-        let height = run.iter().copied().fold(0.0, f64::max);
-        let shown = if height < threshold {
-            follows_load = !peaks.is_empty() && run.len() <= steps(BURST_RETURNS_WITHIN);
-            Some(0.0)
-        } else if run.len() > steps(LONGEST_SPIKE) {
-            None
-        } else {
-            Some(if follows_load { height } else { 0.0 })
-        };
-        peaks.extend(repeat_n(shown, run.len()));
+    let mut watch = PeakWatch::default();
+    for (value, step) in values.iter().zip(0..) {
+        let sample = if *value >= threshold { PeakSample::Cpu(*value) } else { PeakSample::Quiet };
+        peaks::note(&mut watch, sample, Timestamp::UNIX_EPOCH + STEP * step);
     }
-
-    reached_hourly(&peaks, threshold)
+    peaks::hourly_height(&watch).map(f64::from)
 }
 
 /// The typical value at or above `threshold` in the quietest hours, if each hour has one. `None`
@@ -238,8 +172,7 @@ impl Replay {
         let mut record = LoadRecord::default();
         for (measured, step) in loads.iter().zip(0..) {
             let at = Timestamp::UNIX_EPOCH + STEP * step;
-            let is_load =
-                thresholds.iter().any(|(sign, from)| sign.value(measured) >= *from as f64);
+            let is_load = thresholds.iter().any(|(sign, from)| measured.of(*sign) >= *from as f64);
             replay.stretches += usize::from(is_load && record.sample != LoadSample::Load);
 
             let sample = if is_load { LoadSample::Load } else { LoadSample::Quiet };
@@ -262,6 +195,8 @@ impl Replay {
 
 #[cfg(test)]
 mod tests {
+    use std::iter::repeat_n;
+
     use super::*;
 
     /// The percent of CPU, and the kB/s of the disks and sent, in each minute.
@@ -271,10 +206,8 @@ mod tests {
     fn pattern(minutes: u64, load_at: Minutes) -> Option<LoadPattern> {
         let loads: Vec<Load> = (0..minutes)
             .map(load_at)
-            .map(|(cpu_percent, disk, sent)| Load {
-                cpu_percent,
-                bytes_per_second: (disk + sent) * 1e3,
-                sent_per_second: sent * 1e3,
+            .map(|(cpu_percent, disk, sent)| {
+                Load([cpu_percent, (disk + sent) * 1e3, sent * 1e3, 0.0])
             })
             .flat_map(|load| repeat_n(load, 6))
             .collect();
@@ -298,7 +231,7 @@ mod tests {
             ),
             ("a cron job", |at| (job(at, (1, 5), 28.0, 1.0), 0.0, 0.0), (Some(42), 1_000, 30)),
             ("a small waver", |at| (job(at, (3, 6), 8.0, 11.0), 0.0, 0.0), (Some(12), 1_000, 30)),
-            ("a wide one", |at| (11.0 + (at * 7 % 11) as f32, 0.0, 0.0), (Some(29), 1_000, 30)),
+            ("a wide one", |at| (11.0 + (at * 7 % 11) as f32, 0.0, 0.0), (Some(32), 1_000, 30)),
             ("single peaks", |at| (job(at, (1, 60), 60.0, 13.0), 0.0, 0.0), (Some(20), 1_000, 30)),
             (
                 "peaks in one evening",

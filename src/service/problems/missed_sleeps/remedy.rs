@@ -3,17 +3,16 @@
 
 use spot_messages::{Text, about, list};
 use spot_model::{HostName, Vmid};
+use spot_planner::facts::usage::thresholds::Sign;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::ledger::OnCause;
-use spot_planner::plan::rate_in_words;
+use spot_planner::plan::reports::never_idle::{self, UNLESS_REAL, idle_load};
 use spot_planner::status::ProblemDetail;
 
 use super::loads::JudgedLoad;
 use super::nights::{MissedBy, is_use};
-use super::pattern::{LoadPattern, Noise, Sign, SignThresholds};
-use super::rule::{self, Advice};
+use super::pattern::LoadPattern;
 
-const UNLESS_REAL: &str = "if that is real work, nothing needs changing";
 const ALREADY_CHANGED: &str = "the policy has been changed; this ends when the host sleeps on time";
 
 pub(super) struct Explanation<'a> {
@@ -92,7 +91,7 @@ fn of_guest(facts: &Facts<'_>, guest: Guest<'_>, load: &JudgedLoad) -> Option<(S
     match &load.pattern {
         LoadPattern::NeverIdle(advice) => Some((
             format!("guest {vmid} is never idle. {}", idle_load(&load.thresholds, advice)),
-            rule::step(facts, guest, advice),
+            never_idle::step(facts, guest, advice),
         )),
         LoadPattern::Bursts => Some((
             format!(
@@ -120,23 +119,6 @@ fn of_own_load(host: &HostName, load: &JudgedLoad) -> Option<(String, String)> {
         format!("{host} is never idle itself. {}", idle_load(&load.thresholds, advice)),
         format!("run `spot edit`, and write `below: {percent}%` under `idle` of {host}"),
     ))
-}
-
-/// The sentence about each sign that the idle load reaches.
-fn idle_load(thresholds: &SignThresholds, advice: &Advice) -> String {
-    let reached = thresholds.iter().filter_map(|(sign, from)| {
-        let (value, how) = match advice.get(sign)?.noise? {
-            Noise::Steady(value) => (value, ""),
-            Noise::Peaks(value) => (value, " in short peaks"),
-        };
-        let (rate, from_rate) = (rate_in_words(value), rate_in_words(*from));
-        Some(match sign {
-            Sign::Cpu => format!("{value} % CPU{how} (busy from {from} %)"),
-            Sign::Traffic => format!("{rate} of network and disk traffic (busy from {from_rate})"),
-            Sign::Sent => format!("{rate} sent (busy from {from_rate})"),
-        })
-    });
-    format!("Even at its quietest it reaches {}", list(reached))
 }
 
 /// Several rules are too long for a notification, so they are the details of the problem.

@@ -74,6 +74,7 @@ fn quiet() -> Observation {
     answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(Box::default()));
     let no_pools = spot_model::upkeep::ObservedPools::Listed(BTreeMap::new());
     answer(&mut seen, Question::Pools("host2".into()), Answer::Pools(no_pools));
+    answer(&mut seen, Question::HostTraffic("host2".into()), Answer::HostTraffic(Vec::new()));
     answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
     answer(&mut seen, Question::Storages, Answer::Storages(BTreeMap::new()));
     seen
@@ -156,6 +157,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
 
     let replicated = Answer::Replications(Replications {
         jobs: vec![ObservedReplication {
+            last_run: None,
             guest: Vmid(101),
             from: "host1".into(),
             to: "host2".into(),

@@ -1,4 +1,5 @@
-# The empty server takes 18 %, and on Thursday people play until 01:00. A wait that gives up on a guest that was never idle, or `in_use: ignore`, would end the game at 23:00.
+# An empty game server takes a whole core of its two, so its host never sleeps. The owner is warned after a day, and not
+# again in the following nights.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -15,10 +16,8 @@ policy:
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
-  - { at: "Mon 17:10", load: { guest: 200, cpu: 18% } }
-  - { at: "Thu 20:00", load: { guest: 200, cpu: 50%, network: 120 kB/s } }
-  - { at: "Fri 01:00", load: { guest: 200, cpu: 18%, network: 0 kB/s } }
-ends: Fri 02:00
+  - { at: "Mon 17:10", load: { guest: 200, cpu: 50% } }
+ends: Fri 06:00
 expect:
-  - { at: "Fri 00:55", running: [200] }
-  - { warned: [stays_on_daily], of: [host2] }
+  - { from: "Mon 17:10", running: [200] }
+  - { from: "Tue 22:55", until: "Tue 23:30", warned: [stays_on_daily], of: [host2] }
