@@ -8,6 +8,7 @@
 //! must be removed.
 
 mod guest_states;
+mod history;
 mod replication;
 
 use std::collections::{BTreeMap, BTreeSet};
