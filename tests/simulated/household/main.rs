@@ -15,6 +15,7 @@ mod hardware;
 mod hibernation;
 mod home;
 mod house;
+mod idle_guests;
 mod inbox;
 mod judge;
 mod life;
@@ -65,9 +66,10 @@ fn main() {
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
         Trial::test("households get what they want", move || households_are_served(threads)),
-        Trial::test("noisy guests are reported, and late films are not", move || {
-            noisy::only_missed_sleeps_are_reported(chosen_seeds(), threads)
-        }),
+        Trial::test(
+            "only noisy guests beyond the limits keep hosts on, and are reported",
+            move || noisy::only_missed_sleeps_are_reported(chosen_seeds(), threads),
+        ),
         Trial::test("households lose no disk to an undeclared server", move || {
             undeclared::no_guest_loses_its_disk(chosen_seeds(), days(2, 5), threads)
         }),

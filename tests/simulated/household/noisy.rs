@@ -1,5 +1,6 @@
-//! Homes whose guests are not perfectly idle. A host that they keep on for a whole day must be
-//! reported, and no other. The warning must name its noisy guests, and blame no quiet guest or film.
+//! Homes whose guests are not perfectly idle. Their host must sleep every night, and cut no late
+//! film. Only a guest beyond the limits of an idle level may keep it on, and must then be reported
+//! after a day. The warning must blame no other guest or film.
 //!
 //! The homes are drawn like the others, but nobody follows a remedy, and nothing breaks. The judge
 //! knows only the windows, when each host was really up, and the notifications.
@@ -14,8 +15,9 @@ use serde_json::{Value, json};
 use spot_model::Vmid;
 
 use crate::diary::{Diary, Subject, Warning};
-use crate::home::{Home, Host, Shape, chance, guest, list, pick};
+use crate::home::{Home, Host, Shape, chance, pick};
 use crate::house::story_with;
+use crate::idle_guests::{self, BUSY_AT_TIMES, NEVER_IDLE, NOISY, PEAKING, QUIET};
 use crate::owner::LEASE;
 use crate::periods::{hours, minutes};
 use crate::run::{Household, LeftAlone};
@@ -35,49 +37,25 @@ const MOVED_IN: Duration = hours(12);
 const DAYS: u32 = 4;
 const LASTS: Duration = hours(4 * 24 + 9);
 const FIRST_VMID: u32 = 300;
+const FILM_BEGINS_BEFORE: Duration = minutes(30);
+/// After a film, this allows for its quiet time, and for a backup that comes too soon for a sleep.
+const SLEEPS_WITHIN: Duration = hours(2);
 
-/// A guest by its name, and what it draws while nobody uses it, as keys of a story's guest. The
-/// figures follow public reports, which lean high; their timing is a guess.
-type Profile = (&'static str, &'static str);
-
-/// These exceed a threshold nearly all the time.
-const NEVER_IDLE: &[Profile] = &[
-    ("valheim", "habits: [{ from: '00:00', for: 24h, cpu: 18% }]"),
-    ("k3s", "habits: [{ from: '00:00', for: 24h, cpu: 15%, network: 120 kB/s }]"),
-    ("frigate", "habits: [{ from: '00:00', for: 24h, cpu: 25%, network: 2 MB/s }]"),
-    ("docker", "habits: [{ from: '00:00', for: 24h, cpu: 12% }]"),
-    ("prometheus", "habits: [{ from: '00:00', for: 24h, cpu: 8%, network: 40 kB/s }]"),
-    ("qbittorrent", "habits: [{ from: '19:00', for: 23h30m, cpu: 3%, network: 200 kB/s }]"),
-    ("nextcloud", "spikes: { every: 5m, for: 30s, cpu: 20% }"),
-    ("radarr", "spikes: { every: 1m, for: 10s, cpu: 40% }"),
-];
-
-/// A warning may name these, but need not. The first has a lull every day. The spikes of the second
-/// are shorter than the time between two polls, so it can be measured as idle for hours.
-const NOT_ALWAYS_NOTICED: &[&str] = &["qbittorrent", "radarr"];
-
-/// These exceed one for a part of the night.
-const BUSY_AT_TIMES: &[Profile] = &[
-    ("plex", "habits: [{ from: '02:00', for: 2h, cpu: 45% }]"),
-    ("immich", "habits: [{ from: '00:00', for: 20m, cpu: 50% }]"),
-];
-
-const QUIET: &[Profile] = &[
-    ("haos", "habits: [{ from: '00:00', for: 24h, cpu: 5% }]"),
-    ("windows", "{ habits: [{ from: '00:00', for: 24h, cpu: 3% }], spikes: { every: 1h } }"),
-    ("files", "habits: [{ from: '00:00', for: 24h, cpu: 4%, network: 5 kB/s }]"),
-    ("minecraft", "habits: [{ from: '00:00', for: 24h, cpu: 4% }]"),
-    ("unifi", "habits: [{ from: '00:00', for: 24h, cpu: 3% }]"),
-];
+/// A warning may name this guest, but need not, because it has a lull every day.
+const NOT_ALWAYS_NOTICED: &str = "qbittorrent";
 
 struct NoisyHome {
     home: Rc<Home>,
     /// The host with the added guests.
     host: Host,
-    /// Those that are not quiet.
+    /// Those that may keep it on.
     noisy: Vec<(&'static str, Vmid)>,
     /// The others, including the one that plays late films.
     harmless: Vec<(&'static str, Vmid)>,
+    /// How long a film goes on after the window has closed.
+    film_runs_over: Duration,
+    /// The first day after which the host must sleep.
+    first_night: u32,
 }
 
 #[derive(Default)]
@@ -112,6 +90,7 @@ fn play(seed: u64) -> Verdict {
         .false_warnings(&diary)
         .into_iter()
         .chain(deadline.and_then(|at| drawn.missing_warning(&diary, at)))
+        .chain(drawn.bad_nights(&diary))
         .chain(diary.promises_broken.iter().map(|(_, what)| what.clone()))
         .map(|what| format!("seed {seed} ({:?}, {:?}): {what}", drawn.home.shape, drawn.noisy))
         .collect();
@@ -124,7 +103,8 @@ fn play(seed: u64) -> Verdict {
 }
 
 impl NoisyHome {
-    /// An odd seed has one or two guests that are never idle, and an even one only quiet guests and films.
+    /// An odd seed has one or two guests that are never idle. In every home, the guest that plays the
+    /// films is noisy itself.
     fn draw(seed: u64) -> NoisyHome {
         let random = &mut Rng::with_seed(seed);
         let (mut home, host) = std::iter::repeat_with(|| Home::draw(&mut random.fork()))
@@ -137,27 +117,53 @@ impl NoisyHome {
             noisy = random.choose_multiple(NEVER_IDLE.iter().copied(), count);
             noisy.extend(chance(random, 30).then(|| pick(random, BUSY_AT_TIMES)));
         }
-        let quiet = random.choose_multiple(QUIET.iter().copied(), 2);
+        let peaking = (noisy.is_empty() && chance(random, 50)).then(|| pick(random, PEAKING));
+        let others = [pick(random, QUIET), pick(random, NOISY)].into_iter().chain(peaking);
 
-        let mut guests: Vec<_> = noisy
-            .iter()
-            .chain(&quiet)
-            .map(|(name, keys)| (*name, serde_yaml::from_str(keys).expect("this is YAML")))
-            .collect();
-        guests.push(("cinema", late_films(home.windows[host].to_hour, random)));
+        let film_runs_over = minutes(random.u64(70..170));
+        let mut cinema = idle_guests::keys(pick(random, NOISY));
+        cinema["habits"] = late_films(home.windows[host].to_hour, film_runs_over);
+
+        let profiles = noisy.iter().copied().chain(others);
+        let guests = profiles.map(|profile| (profile.0, idle_guests::keys(profile)));
         let mut added = Vec::new();
-        for ((name, keys), vmid) in guests.into_iter().zip((FIRST_VMID..).map(Vmid)) {
-            add_guest(&mut home, guest(vmid, "ct", name, host), &keys);
+        for ((name, keys), vmid) in guests.chain([("cinema", cinema)]).zip((FIRST_VMID..).map(Vmid))
+        {
+            idle_guests::add(&mut home, (vmid, name, host), &keys);
             added.push((name, vmid));
         }
 
         let harmless = added.split_off(noisy.len());
-        NoisyHome { home: Rc::new(home), host, noisy: added, harmless }
+        let first_night = u32::from(peaking.is_some());
+        NoisyHome { home: Rc::new(home), host, noisy: added, harmless, film_runs_over, first_night }
+    }
+
+    /// The nights in which a film was cut, or the host did not sleep although nothing kept it on.
+    fn bad_nights(&self, diary: &Diary) -> Vec<String> {
+        let &(_, cinema) = self.harmless.last().expect("every home has a cinema");
+        let is_up = |subject, from: Duration, until: Duration| {
+            diary.times_up(subject).any(|up| up.start <= from && until <= up.end)
+        };
+
+        let mut found = Vec::new();
+        for day in 0..DAYS {
+            let Some(window) = self.home.windows[self.host].on(day) else { continue };
+            let film_ends = window.end + self.film_runs_over;
+            if !is_up(Subject::Guest(cinema), window.end - FILM_BEGINS_BEFORE, film_ends) {
+                found.push(format!("the film of day {day} was cut"));
+            }
+
+            let must_sleep = self.noisy.is_empty() && day >= self.first_night;
+            if must_sleep && is_up(Subject::Host(self.host), film_ends, film_ends + SLEEPS_WITHIN) {
+                found.push(format!("{} did not sleep after the film of day {day}", self.host));
+            }
+        }
+        found
     }
 
     /// The noisy guests that `spot` cannot overlook.
     fn noticed(&self) -> impl Iterator<Item = &(&'static str, Vmid)> {
-        self.noisy.iter().filter(|(name, _)| !NOT_ALWAYS_NOTICED.contains(name))
+        self.noisy.iter().filter(|(name, _)| *name != NOT_ALWAYS_NOTICED)
     }
 
     /// When the host has been kept on for so long that the warning is due, if it has.
@@ -242,21 +248,11 @@ fn host_that_sleeps_by_its_window(home: &Home) -> Option<Host> {
     })
 }
 
-/// Every evening a film begins shortly before the window closes, and ends up to three hours later.
-fn late_films(closing_hour: u64, random: &mut Rng) -> Value {
+/// Every evening a film begins shortly before the window closes, and `runs_over` its end.
+fn late_films(closing_hour: u64, runs_over: Duration) -> Value {
     let from = format!("{:02}:30", (closing_hour - 1) % 24);
-    let length = format!("{}m", random.u32(100..200));
-    json!({ "habits": [{ "from": from, "for": length, "cpu": "3%", "network": "1500 kB/s" }] })
-}
-
-/// Adds a guest with these further keys, under the README's rule.
-fn add_guest(home: &mut Home, mut guest: Value, keys: &Value) {
-    crate::remedies::merge(&mut guest, keys);
-    guest["onboot"] = json!(true);
-
-    let rule = json!({ "match": { "vmid": [guest["vmid"]] }, "otherwise": "shutdown" });
-    list(&mut home.story["policy"]["guests"]).insert(0, rule);
-    list(&mut home.story["guests"]).push(guest);
+    let length = format!("{}s", (FILM_BEGINS_BEFORE + runs_over).as_secs());
+    json!([{ "from": from, "for": length, "cpu": "3%", "network": "300 kB/s" }])
 }
 
 fn window_ends(diary: &Diary, host: Host) -> impl Iterator<Item = Duration> {

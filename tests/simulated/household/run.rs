@@ -31,7 +31,7 @@ use crate::inbox::Inbox;
 use crate::judge::{Finding, judge};
 use crate::life::{self, Episode, Running};
 use crate::periods::{NEVER, instant, local, widened};
-use crate::{chores, hardware, owner};
+use crate::{chores, hardware, idle_guests, owner};
 
 /// `spot` takes a quarter of an hour without a turn for its own absence.
 const STRIDE: Duration = Duration::from_mins(14);
@@ -71,8 +71,9 @@ pub struct LeftAlone {
 impl Household {
     pub fn draw(seed: u64, days: u32) -> Household {
         let mut random = Rng::with_seed(seed);
-        let home = Rc::new(Home::draw(&mut random.fork()));
-        Household { home, episodes: life::draw(&mut random, days), days }
+        let mut home = Home::draw(&mut random.fork());
+        idle_guests::add_to_sleepers(&mut home, &mut random.clone());
+        Household { home: Rc::new(home), episodes: life::draw(&mut random, days), days }
     }
 
     /// With a meter, the outcome has no events and no log, which would count as memory.
