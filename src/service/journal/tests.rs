@@ -489,6 +489,20 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
 }
 
 #[test]
+fn a_journal_of_the_present_schema_is_read_whole_and_not_copied() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("journal.db");
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals/11/journal.db");
+    std::fs::write(&path, std::fs::read(kept).unwrap()).unwrap();
+
+    drop(Journal::open(&path, "homelab", "outside").unwrap());
+
+    let history = Journal::read_only(&path).unwrap().history(&HistoryFilter::default()).unwrap();
+    assert_eq!(history.len(), 157);
+    assert!(!folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION"))).exists());
+}
+
+#[test]
 fn a_journal_of_schema_1_is_converted_completely() {
     let host2 = HostName::from("host2");
     let host3 = HostName::from("host3");
