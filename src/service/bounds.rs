@@ -70,7 +70,7 @@ fn may_power_off(host: &PowerOffCase<'_>) -> Result<(), StaysOn> {
     if host.may_be_in_use_unnoticed() && !host.is_on_battery() {
         return Err(StaysOn::UseUnknown);
     }
-    if host.down_command().is_some() {
+    if host.was_sent_down_since_it_came_up() {
         return Ok(());
     }
 
@@ -113,6 +113,11 @@ impl PowerOffCase<'_> {
         self.down_command().is_some_and(|down| down.since > moment)
     }
 
+    /// An earlier `spot down` has been carried out, and asks for no further power-off.
+    fn was_sent_down_since_it_came_up(&self) -> bool {
+        self.down_command().is_some_and(|down| self.record.came_up <= Some(down.since))
+    }
+
     fn is_in_test_wake(&self) -> bool {
         self.ledger.test_wakes.contains_key(self.name)
     }
@@ -135,9 +140,7 @@ impl PowerOffCase<'_> {
         self.seen.machines.get(self.name).is_some_and(|machine| !machine.lists_tasks)
             && self.rules.busy_while.is_empty()
             && !self.record.woken
-            && self
-                .down_command()
-                .is_none_or(|down| self.record.came_up.is_some_and(|came_up| down.since < came_up))
+            && !self.was_sent_down_since_it_came_up()
     }
 
     fn is_on_battery(&self) -> bool {

@@ -323,6 +323,12 @@ impl HostRecord {
         self.latest_down().map(|pause| pause.since)
     }
 
+    /// Whether its latest `spot down` was given in its present boot. An earlier one still pauses
+    /// its schedule, but has been carried out, and says nothing about another power-off.
+    pub fn is_sent_off_since_boot(&self) -> bool {
+        self.down_since() >= self.booted.max(self.came_up)
+    }
+
     /// When its schedule was last paused, by a person or by idleness.
     pub fn paused_since(&self) -> Option<Timestamp> {
         self.pauses.iter().map(|pause| pause.since).max()

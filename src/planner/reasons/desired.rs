@@ -178,7 +178,8 @@ impl DesiredState {
         }
     }
 
-    /// Whether a person's command decides, and not the schedule.
+    /// Whether a person's command decides, and not the schedule. That command may be old, so only
+    /// [`DesiredState::commanded_off`] may waive a check before a power-off.
     pub fn commanded(&self) -> bool {
         let is_sent_off = !self.wanted() && self.down().is_some();
         self.off_for_test_wake || is_sent_off || self.reasons.iter().any(Reason::commanded)
@@ -187,8 +188,7 @@ impl DesiredState {
     /// Whether a person wants the host off now. A `spot down` from before its last boot does not
     /// count.
     pub fn commanded_off(&self, record: &HostRecord) -> bool {
-        let sent_off_since_boot = record.down_since() >= record.booted.max(record.came_up);
-        self.off_for_test_wake || (self.commanded() && sent_off_since_boot)
+        self.off_for_test_wake || (self.commanded() && record.is_sent_off_since_boot())
     }
 
     /// Whether a reason brings `guest` along, for long enough to be worth a migration.

@@ -15,7 +15,8 @@ const RELAY_CHECKED_EVERY: Duration = Duration::from_mins(2);
 pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
     let obstacle = if desired.off_for_test_wake {
         sender::against_test(ctx, host)
-    } else if desired.commanded() || !sender::must_stay_wakeable(ctx, host) {
+    } else if desired.commanded_off(ctx.ledger.host(host)) || !sender::must_stay_wakeable(ctx, host)
+    {
         return Ok(());
     } else {
         sender::problem(ctx, host)

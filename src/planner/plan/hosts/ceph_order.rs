@@ -11,6 +11,7 @@ use spot_policy::{HostSettings, Inhibitor};
 use crate::facts::priority::outage;
 use crate::facts::usage::load::SPIKES_DELAY_AT_MOST;
 use crate::facts::{PlanResult, blocked};
+use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::context::PlanContext;
 use crate::reasons::Reason;
 
@@ -50,8 +51,7 @@ pub fn is_next(
 /// The hosts of a higher tier that stay on only for some minutes, to see whether their guests are in
 /// use. If `host` overtook one of them, Ceph might keep the more expensive host on all day.
 fn about_to_go_before<'c>(ctx: &'c PlanContext<'_>, host: &HostName) -> Vec<&'c HostName> {
-    let is_commanded = ctx.desired_state(host).is_some_and(|desired| desired.commanded());
-    if is_commanded || ctx.is_leaving(host) {
+    if must_go_off(ctx, host) || ctx.is_leaving(host) {
         return Vec::new();
     }
 

@@ -496,7 +496,7 @@ pub(in crate::plan) fn may_go_off(
     if let Some((guest, on)) = guest_that_may_return(ctx, host) {
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
     }
-    let commanded = desired.commanded();
+    let commanded = desired.commanded_off(record);
     if let Some(guest) = guest_to_restart_first(ctx, host)
         && !commanded
     {
@@ -513,7 +513,7 @@ pub(in crate::plan) fn may_go_off(
         }
     }
 
-    if let Some(end) = end_of_min_on(ctx, host, settings, desired.commanded_off(record)) {
+    if let Some(end) = end_of_min_on(ctx, host, settings, commanded) {
         ctx.not_before(end, || blocked!("min_on", host))?;
     }
     pause_after_failure(ctx, host)

@@ -232,9 +232,8 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> 
         let lease_end = |guest: Guest<'_>| ctx.ledger.uses.lease_ends.get(&guest.vmid).copied();
         ctx.running_on(host).any(|guest| lease_end(guest) > record.down_since())
     };
-    let is_sent_off = desired.down().is_some()
-        && record.down_since() >= record.booted.max(record.came_up)
-        && !was_asked_for_since_down();
+    let is_sent_off =
+        desired.down().is_some() && record.is_sent_off_since_boot() && !was_asked_for_since_down();
     let is_paused_by_signal = ctx
         .pausing_signal(host)
         .is_some_and(|(_, _, pause)| own_end.is_none_or(|end| end <= pause.since));
