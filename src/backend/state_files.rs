@@ -20,9 +20,31 @@ pub fn open(path: &Path) -> io::Result<File> {
 
 /// Replaces a file atomically, so that a power cut leaves either the old or the new one.
 pub fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
-    let mut file = NamedTempFile::new_in(path.parent().unwrap_or(path))?;
-    file.write_all(contents)?;
-    file.as_file().sync_all()?;
-    file.persist(path)?;
-    Ok(())
+    let mut draft = Draft::of(path)?;
+    draft.file.write_all(contents)?;
+    draft.complete()
+}
+
+/// A hidden file that gets its name only when it is complete, and is deleted otherwise.
+pub struct Draft<'a> {
+    file: NamedTempFile,
+    destination: &'a Path,
+}
+
+impl<'a> Draft<'a> {
+    pub fn of(destination: &'a Path) -> io::Result<Draft<'a>> {
+        let file = NamedTempFile::new_in(destination.parent().unwrap_or(destination))?;
+        Ok(Draft { file, destination })
+    }
+
+    /// Where the contents are to be written.
+    pub fn path(&self) -> &Path {
+        self.file.path()
+    }
+
+    pub fn complete(self) -> io::Result<()> {
+        self.file.as_file().sync_all()?;
+        self.file.persist(self.destination)?;
+        Ok(())
+    }
 }

@@ -1,11 +1,11 @@
 //! The tables of the journal: created, recognised, checked, and copied before a migration.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use rusqlite::Connection;
 use rusqlite::backup::Backup;
+use spot_backend::state_files::{self, Draft};
 
 use super::{BUSY_TIMEOUT, Journal, JournalError};
 
@@ -96,8 +96,8 @@ impl Journal {
         }
     }
 
-    /// Copies the journal and the cached policy before the first write to them. An older copy is
-    /// replaced, because the owner has gone back to it and worked on.
+    /// Copies the journal and the cached policy before the first write to them. The owner goes back
+    /// by copying them over the originals, so a copy is either complete and current, or absent.
     fn keep_a_copy(&self) -> Result<(), JournalError> {
         self.check_integrity()?;
 
@@ -105,21 +105,27 @@ impl Journal {
         let folder = journal.with_file_name(BACKUP_FOLDER);
         let copy = folder.join(journal.file_name().unwrap_or_default());
         let unwritable = |fault| JournalError::unwritable(&folder.display().to_string(), &fault);
-        fs::create_dir_all(&folder).map_err(unwritable)?;
+        state_files::create_directory(&folder).map_err(unwritable)?;
 
-        // SQLite fills an empty file, and includes what is still in the write-ahead log.
-        let file = fs::File::create(&copy).map_err(unwritable)?;
-        // The copy is as private as the journal.
-        file.set_permissions(fs::Permissions::from_mode(0o600)).map_err(unwritable)?;
-        self.connection
-            .execute("VACUUM INTO ?1", [copy.to_string_lossy()])
-            .map_err(|fault| self.fault(fault))?;
-        file.sync_all().map_err(unwritable)?;
+        // An earlier copy is outdated, because the owner has gone back to it and worked on.
+        if copy.exists() {
+            fs::remove_file(&copy).map_err(unwritable)?;
+        }
 
         let policy = journal.with_file_name("policies.json");
         if policy.exists() {
-            fs::copy(&policy, folder.join("policies.json")).map_err(unwritable)?;
+            let contents = fs::read(&policy).map_err(unwritable)?;
+            state_files::replace(&folder.join("policies.json"), &contents).map_err(unwritable)?;
         }
+
+        // SQLite fills an empty file, and includes what is still in the write-ahead log.
+        let draft = Draft::of(&copy).map_err(unwritable)?;
+        self.connection
+            .execute("VACUUM INTO ?1", [draft.path().to_string_lossy()])
+            .map_err(|fault| self.fault(fault))?;
+        draft.complete().map_err(unwritable)?;
+        // The name must be on disk too before the journal is converted.
+        fs::File::open(&folder).and_then(|folder| folder.sync_all()).map_err(unwritable)?;
 
         tracing::info!("the state of the older version is kept in {}", folder.display());
         Ok(())

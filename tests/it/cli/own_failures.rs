@@ -14,6 +14,7 @@ use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 
 use super::{Home, POLICY, START, WORLD};
+use crate::fixture::{run, spot};
 
 const LIMIT: Duration = Duration::from_secs(60);
 
@@ -255,4 +256,22 @@ fn the_monitor_is_no_longer_called_after_three_crashes() {
 
     let was_called: Vec<_> = std::iter::repeat_with(run_and_kill).take(4).collect();
     assert_eq!(was_called, [true, true, true, false]);
+}
+
+#[test]
+fn an_upgrade_on_a_full_disk_leaves_no_copy_that_would_erase_the_journal() {
+    let home = Home::of(&WORLD.replace("cluster: homelab", "cluster: home"), POLICY);
+    let released = fs::read(spot_testkit::root().join("tests/journals/10/journal.db")).unwrap();
+    let copies = concat!("state/before-", env!("CARGO_PKG_VERSION"));
+    home.write(&format!("{copies}/journal.db"), "the copy of an earlier upgrade");
+    fs::write(home.path("state/journal.db"), &released).unwrap();
+
+    // No file may grow beyond a fraction of the journal.
+    let line = "trap '' XFSZ; ulimit -f 128; exec \"$0\" --config spot.yaml run";
+    let (code, said) = run(home.program("sh").args(["-c", line]).arg(spot().get_program()));
+
+    assert!(code == 2 && said.contains("I/O error"), "{code}: {said}");
+    let left: Vec<_> = fs::read_dir(home.path(copies)).unwrap().collect();
+    assert!(left.is_empty(), "{left:?}");
+    assert!(fs::read(home.path("state/journal.db")).unwrap() == released, "it has changed");
 }
