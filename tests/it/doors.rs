@@ -746,6 +746,29 @@ fn a_refused_door_is_started_anyway_by_whoever_knows_the_password() {
 }
 
 #[test]
+fn a_closed_door_tells_no_client_who_keeps_the_host_off() {
+    let home = with_doors(LLM_DOOR);
+    until(&home, |status| status["quorate"] == true);
+    assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
+
+    let path = format!("/door/llm?token={TOKEN}&wait=5m");
+    let page = get(home.web_address(), &path, "").body;
+    let mut script = TcpStream::connect(home.web_address()).expect("it listens");
+    write!(script, "GET {path} HTTP/1.0\r\nHost: llm.home.arpa\r\n\r\n").expect("sent");
+    let mut line = String::new();
+    script.read_to_string(&mut line).expect("it responds");
+    assert!(line.contains("text/plain"), "{line}");
+
+    let status = until(&home, |status| status["doors"][0]["state"] == "refused");
+    let user = status["commands"][0]["by"].as_str().expect("the user of `spot down`");
+    assert!(status["doors"][0]["why"].as_str().is_some_and(|why| why.contains(user)), "{status}");
+    let (_, visible) = page.split_once("<body>").expect("a page");
+    for body in [visible, &line] {
+        assert!(body.contains("is unavailable until") && !body.contains(user), "{body}");
+    }
+}
+
+#[test]
 fn the_refusal_of_one_door_closes_no_other() {
     let token = "idle: 20m, token: { env: DOOR_TOKEN }";
     let home =

@@ -40,13 +40,12 @@ impl<'a> DoorPage<'a> {
         DoorPage { ctx, name, outcome }
     }
 
-    /// One line for scripts, with the cause of a delay or a refusal.
+    /// The words of the page in one line, for scripts.
     pub fn text(&self) -> String {
         let Wording { title, detail } = self.wording();
-        let why = self.outcome.view.as_ref().and_then(|door| door.why.clone());
         let detail = match &self.outcome.probe_failure {
             Some(failure) => format!("{detail}: {failure}"),
-            None => why.unwrap_or(detail),
+            None => detail,
         };
         format!("{title}: {}\n", self.ctx.localise(&detail))
     }

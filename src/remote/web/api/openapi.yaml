@@ -329,7 +329,7 @@ paths:
         "200": { description: "It is on, and its service answers.", content: &either { text/plain: {}, text/html: {} } }
         "400": { description: "`wait` is not a duration.", content: *text }
         "403": { description: "There is no such door, or the token is wrong.", content: *text }
-        "503": { description: "It is starting, or stays off, also because the door ignores this request; the body says why.", headers: *retry, content: *either }
+        "503": { description: "It is starting, or stays off, also because the door ignores this request; the body says which.", headers: *retry, content: *either }
     post: *door
   /hour/{key}:
     parameters:
