@@ -7,6 +7,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+const DAY: Duration = Duration::from_hours(24);
+
 /// The ZFS pools of a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ObservedPools {
@@ -61,6 +63,9 @@ impl fmt::Display for ScanKind {
 pub struct Certificate {
     pub issuer: CertificateIssuer,
     pub ends: Timestamp,
+    /// The start of its validity, if its host times the renewal by its lifetime.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub begins: Option<Timestamp>,
     /// `spot` accepts it only by its fingerprint, and would refuse a renewed one.
     pub pinned: bool,
 }
@@ -78,11 +83,48 @@ pub enum CertificateIssuer {
 impl Certificate {
     /// From when PVE's daily timer renews it; `None` if it never does.
     pub fn renewed_from(&self) -> Option<Timestamp> {
-        let days = match self.issuer {
-            CertificateIssuer::Cluster => 14,
-            CertificateIssuer::Acme => 30,
+        let lead = match self.issuer {
+            CertificateIssuer::Cluster => 14 * DAY,
+            CertificateIssuer::Acme => self.lifetime().map_or(30 * DAY, lead_by_lifetime),
             CertificateIssuer::Custom => return None,
         };
-        self.ends.checked_sub(Duration::from_hours(24 * days)).ok()
+        self.ends.checked_sub(lead).ok()
+    }
+
+    fn lifetime(&self) -> Option<Duration> {
+        let lifetime = Duration::try_from(self.ends.duration_since(self.begins?)).ok()?;
+        (!lifetime.is_zero()).then_some(lifetime)
+    }
+}
+
+/// How long before its end PVE renews an ACME certificate, from pve-manager 9.2.25 on
+/// (`pve-common`, `Certificate.pm#get_cert_renew_lead_time`).
+fn lead_by_lifetime(lifetime: Duration) -> Duration {
+    let share = if lifetime < 10 * DAY { lifetime / 2 } else { lifetime / 3 };
+    share.max(3 * DAY)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_acme_certificate_is_renewed_by_its_lifetime_if_that_counts() {
+        let ends = Timestamp::UNIX_EPOCH + 400 * DAY;
+        for (lifetime_days, lead_hours) in [
+            (None, 720),
+            (Some(0), 720),
+            (Some(90), 720),
+            (Some(64), 512),
+            (Some(10), 80),
+            (Some(9), 108),
+            (Some(4), 72),
+        ] {
+            let begins = lifetime_days.map(|days: u32| ends - days * DAY);
+            let certificate =
+                Certificate { issuer: CertificateIssuer::Acme, ends, begins, pinned: false };
+            let expected = ends - Duration::from_hours(lead_hours);
+            assert_eq!(certificate.renewed_from(), Some(expected), "{lifetime_days:?}");
+        }
     }
 }

@@ -322,8 +322,14 @@ impl Host {
 
     /// Whether its report has the output of `ethtool`.
     pub(crate) fn reports_ethtool(&self) -> bool {
+        self.version_numbers() >= (9, 2, 7)
+    }
+
+    /// `(8, 4, 21)` of `8.4.21`.
+    fn version_numbers(&self) -> (u32, u32, u32) {
+        let (major, minor) = self.release();
         let patch = self.version.split(['.', '-']).nth(2).and_then(|part| part.parse().ok());
-        (self.release(), patch.unwrap_or(0)) >= ((9, 2), 7_u32)
+        (major, minor, patch.unwrap_or(0))
     }
 
     /// `(8, 4)` of `8.4.21`, `(7, 4)` of `7.4-17`.
@@ -648,7 +654,8 @@ impl World {
     fn run_timers(&mut self, name: &HostName) {
         let Some(host) = self.hosts.get_mut(name) else { return };
         let scrubs_before = host.upkeep.scrubs;
-        let log = host.upkeep.run(self.now, REPORT_EVERY, host.boot, &self.habits.zone);
+        let version = host.version_numbers();
+        let log = host.upkeep.run(self.now, REPORT_EVERY, host.boot, version, &self.habits.zone);
 
         if host.upkeep.scrubs > scrubs_before {
             self.circles.outside_reason(self.now);

@@ -39,11 +39,32 @@ pub struct CertificateFile {
     pub ends_in_days: u16,
     #[serde(default)]
     pub acme: bool,
+    /// How long each certificate is valid: by default 90 days with ACME, and otherwise two years.
+    pub lifetime_days: Option<u16>,
     #[serde(default)]
     pub renewal_fails: bool,
     /// `spot.yaml` has only its fingerprint.
     #[serde(default)]
     pub pinned: bool,
+}
+
+impl CertificateFile {
+    pub(crate) fn lifetime(&self) -> Duration {
+        DAY * self.lifetime_days.map_or(if self.acme { 90 } else { 730 }, u32::from)
+    }
+
+    /// How long before its end this `version` of PVE renews it.
+    fn renewed_within(&self, version: (u32, u32, u32)) -> Duration {
+        if !self.acme {
+            return DAY * 14;
+        }
+        if version < (9, 2, 25) {
+            return DAY * 30;
+        }
+
+        let divisor = if self.lifetime() < DAY * 10 { 2 } else { 3 };
+        (self.lifetime() / divisor).max(DAY * 3)
+    }
 }
 
 /// What happens to the pools of a host.
@@ -138,6 +159,7 @@ impl Upkeep {
         now: Timestamp,
         step: Duration,
         boot: u64,
+        version: (u32, u32, u32),
         zone: &TimeZone,
     ) -> Vec<String> {
         let mut log = Vec::new();
@@ -171,7 +193,7 @@ impl Upkeep {
         if timers.update <= now {
             timers.update = next_update(now, now, zone);
             timers.last_update = now;
-            if self.renew_certificate(now) {
+            if self.renew_certificate(now, version) {
                 log.push("renewed its certificate".to_owned());
             }
         }
@@ -182,16 +204,15 @@ impl Upkeep {
 
     /// Renews the certificate if that is due, and returns whether it did. PVE 8.4 does not renew an
     /// expired certificate from the cluster's CA.
-    fn renew_certificate(&mut self, now: Timestamp) -> bool {
+    fn renew_certificate(&mut self, now: Timestamp, version: (u32, u32, u32)) -> bool {
         let Some((file, ends)) = &mut self.certificate else { return false };
-        let (days_before, valid_days) = if file.acme { (30, 90) } else { (14, 730) };
-        let is_due = *ends <= now + DAY * days_before;
+        let is_due = *ends <= now + file.renewed_within(version);
         let can_renew = file.acme || now < *ends;
         if !is_due || !can_renew || file.renewal_fails {
             return false;
         }
 
-        *ends = now + DAY * valid_days;
+        *ends = now + file.lifetime();
         self.renewals += 1;
         true
     }

@@ -184,9 +184,16 @@ pub(crate) fn wake_for_next_renewal(
     Some(clear_of_quiet_hours(settings, fires) - settings.boot_within)
 }
 
+/// From when the owner is warned that a certificate expires. A short-lived one is not yet due for
+/// its renewal at the usual time, so PVE gets two tries first.
+pub(crate) fn expiry_warned_from(certificate: &Certificate) -> Timestamp {
+    let usual = certificate.ends - EXPIRY_WARNED_BEFORE;
+    certificate.renewed_from().map_or(usual, |due| usual.max(due + 2 * DAY))
+}
+
 /// Whether a window of `host` gives PVE enough time for the renewal before the owner is warned.
 fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) -> bool {
-    let Some(ends) = facts
+    let Some(warned) = facts
         .ledger
         .host(host)
         .upkeep
@@ -194,7 +201,7 @@ fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) ->
         .certificates
         .iter()
         .filter(|certificate| certificate.renewed_from().is_some())
-        .map(|certificate| certificate.ends)
+        .map(expiry_warned_from)
         .min()
     else {
         return false;
@@ -204,7 +211,7 @@ fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) ->
     let first = next(due.max(facts.now - MAX_RENEWAL_TIME));
     std::iter::successors(first, |window| next(window.opens))
         .take(WINDOWS_SEARCHED)
-        .take_while(|window| window.opens + MAX_RENEWAL_TIME + EXPIRY_WARNED_BEFORE <= ends)
+        .take_while(|window| window.opens + MAX_RENEWAL_TIME <= warned)
         .any(|window| {
             first_allowed(facts, host, window.opens)
                 .zip(window.closes)

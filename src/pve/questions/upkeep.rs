@@ -67,21 +67,22 @@ pub(super) async fn certificates(
     host: &HostName,
 ) -> Result<Answer, ReadError> {
     let files: Vec<Fields> = get(job, host, "certificates/info").await?;
-    let expiry_of = |name: &str| {
+    let time_of = |name: &str, key: &str| {
         let file = files.iter().find(|file| text(file, "filename").as_deref() == Some(name))?;
-        outside_time::from_seconds(file.get("notafter")?.number()?)
+        outside_time::from_seconds(file.get(key)?.number()?)
     };
 
     let mut certificates = Vec::new();
-    if let Some(ends) = expiry_of("pveproxy-ssl.pem") {
-        certificates.push(Certificate {
-            issuer: custom_certificate_issuer(job, host).await?,
-            ends,
-            pinned: false,
-        });
+    if let Some(ends) = time_of("pveproxy-ssl.pem", "notafter") {
+        let issuer = custom_certificate_issuer(job, host).await?;
+        let lifetime_counts =
+            issuer == CertificateIssuer::Acme && renews_by_lifetime(&version(job, host).await?);
+        let begins = time_of("pveproxy-ssl.pem", "notbefore").filter(|_| lifetime_counts);
+        certificates.push(Certificate { issuer, ends, begins, pinned: false });
     }
-    if let Some(ends) = expiry_of("pve-ssl.pem") {
-        certificates.push(Certificate { issuer: CertificateIssuer::Cluster, ends, pinned: false });
+    if let Some(ends) = time_of("pve-ssl.pem", "notafter") {
+        let issuer = CertificateIssuer::Cluster;
+        certificates.push(Certificate { issuer, ends, begins: None, pinned: false });
     }
 
     // pveproxy serves only the first of these certificates, so only that one can be pinned.
@@ -113,6 +114,19 @@ fn has_acme_domain(config: &Fields) -> bool {
         .filter_map(|option| option.strip_prefix("domains="))
         .any(|list| !list.is_empty())
         || config.keys().any(|key| key.starts_with("acmedomain"))
+}
+
+/// Whether this version of pve-manager times a renewal by the certificate's lifetime. Earlier ones
+/// renew 30 days ahead (`bin/pveupdate`).
+fn renews_by_lifetime(version: &str) -> bool {
+    let numbers =
+        version.split(|c: char| !c.is_ascii_digit()).map_while(|part| part.parse::<u32>().ok());
+    numbers.ge([9, 2, 25])
+}
+
+async fn version(job: &mut ApiJob<'_>, host: &HostName) -> Result<String, ReadError> {
+    let fields: Fields = get(job, host, "version").await?;
+    Ok(text(&fields, "version").unwrap_or_default())
 }
 
 async fn zone_name(job: &mut ApiJob<'_>, host: &HostName) -> Result<String, ReadError> {

@@ -289,7 +289,8 @@ fn certificates(context: &RequestContext) -> Value {
     let of_host =
         context.world.hosts[&context.executing_host].upkeep.certificate.map(|(file, ends)| {
             let name = if file.acme { "pveproxy-ssl.pem" } else { "pve-ssl.pem" };
-            json!({ "filename": name, "notafter": ends.as_second() })
+            let begins = ends - file.lifetime();
+            json!({ "filename": name, "notbefore": begins.as_second(), "notafter": ends.as_second() })
         });
     authority.into_iter().chain(of_host).collect()
 }

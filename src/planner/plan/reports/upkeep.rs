@@ -14,7 +14,9 @@ use crate::facts::{Blocked, blocked};
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
 use crate::plan::context::PlanContext;
 use crate::reasons::ReasonSource;
-use crate::reasons::upkeep::{EXPIRY_WARNED_BEFORE, UpkeepWindow, is_given_up, next_windows};
+use crate::reasons::upkeep::{
+    EXPIRY_WARNED_BEFORE, UpkeepWindow, expiry_warned_from, is_given_up, next_windows,
+};
 
 /// A pool that was not scrubbed for this long has missed two monthly scrubs.
 const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
@@ -134,8 +136,7 @@ fn certificate_warning(
     let has_given_up = settings.upkeep && is_given_up(record, Chore::Renewal, now);
     let needs_owner = |certificate: &&Certificate| {
         let is_left_to_owner = has_given_up || certificate.pinned;
-        certificate.ends <= now + EXPIRY_WARNED_BEFORE
-            || (is_left_to_owner && is_due(certificate, now))
+        expiry_warned_from(certificate) <= now || (is_left_to_owner && is_due(certificate, now))
     };
     let certificate = record
         .health
@@ -174,7 +175,7 @@ fn is_due(certificate: &Certificate, now: Timestamp) -> bool {
     match certificate.renewed_from() {
         Some(renewal) if certificate.pinned => renewal <= now + EXPIRY_WARNED_BEFORE,
         Some(renewal) => renewal <= now,
-        None => certificate.ends <= now + EXPIRY_WARNED_BEFORE,
+        None => expiry_warned_from(certificate) <= now,
     }
 }
 
@@ -271,7 +272,8 @@ mod tests {
             (Acme, true, 60, "`certificate_name`"),
         ] {
             let mut record = UpkeepRecord::default();
-            record.health.certificates.push(Certificate { issuer, ends: day(100), pinned });
+            let certificate = Certificate { issuer, ends: day(100), begins: None, pinned };
+            record.health.certificates.push(certificate);
             assert_eq!(warned(&record, true, first_day - 1), "");
             assert!(warned(&record, true, first_day).contains(remedy), "{remedy}");
             assert!(warned(&record, false, 100).contains("expired on 1970-04-11"));
