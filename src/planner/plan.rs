@@ -103,6 +103,8 @@ pub struct Plan {
     pub waits: BTreeMap<HostName, Blocked>,
     /// The first objection of the plan or the safety check to draining or powering off each host.
     pub objections: BTreeMap<HostName, Blocked>,
+    /// The objections that end the test wake of a host, and for which a new one is refused.
+    pub against_test_wakes: BTreeMap<HostName, Blocked>,
 
     pub questions: BTreeSet<Question>,
     /// The latest time for the next turn, if nothing happens earlier.
@@ -437,6 +439,10 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
         &collected.moves,
         &plan.objections,
     ));
+    plan.against_test_wakes = hosts::test_wake::obstacles(ctx, &plan.objections);
+    collected.entries.extend(plan.against_test_wakes.iter().map(|(host, obstacle)| {
+        Entry::TestWakeEnded { host: host.clone(), why: obstacle.sentence.clone() }
+    }));
     plan.transitions.filling = ctx
         .desired
         .keys()

@@ -183,8 +183,9 @@ impl<S: Backend> Service<S> {
         Ok(CommandReply::Accepted { sentences, follow })
     }
 
-    /// Evaluates a command, and adds what only a plan can tell: the times of its reply, and the
-    /// effects of a booking or the stop of a guest. That plan is returned too, if one was needed.
+    /// Evaluates a command, and adds what only a plan can tell: the times of its reply, the effects
+    /// of a booking, and what prevents a test wake or the stop of a guest. That plan is returned
+    /// too, if one was needed.
     fn judge(
         &self,
         submission: &Submission,
@@ -197,7 +198,12 @@ impl<S: Backend> Service<S> {
         let mut accepted = context.evaluate(command, requester)?;
 
         let has_effects = |entry: &Entry| {
-            matches!(entry, Entry::OffBooked { .. } | Entry::GuestStopRequested { .. })
+            matches!(
+                entry,
+                Entry::OffBooked { .. }
+                    | Entry::GuestStopRequested { .. }
+                    | Entry::TestWakeRequested { .. }
+            )
         };
         let needs_plan = states_times(command)
             || matches!(command, Command::Preview { .. })
@@ -221,6 +227,11 @@ impl<S: Backend> Service<S> {
         for entry in &accepted.entries {
             if let Entry::GuestStopRequested { guest, .. } = entry {
                 ensure_can_shut_down(&forecast.plan, *guest)?;
+            }
+            if let Entry::TestWakeRequested { host, .. } = entry
+                && let Some(obstacle) = forecast.plan.against_test_wakes.get(host)
+            {
+                return Err(CommandReply::blocked_by(obstacle));
             }
         }
         accepted.drop_repeated_sentences();

@@ -128,7 +128,7 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
          raise its `boot_within`"
             .to_owned()
     } else if since + ways::TEST_WAKE_TIMEOUT <= facts.now {
-        "it did not start within 3 hours".to_owned()
+        "it did not finish within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {
         "an outage has begun that overrides requests".to_owned()
     } else if let Some(obstacle) = sender::against_test(facts, host)
@@ -137,9 +137,22 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     {
         // Otherwise the host would go off whenever the cause is fixed, perhaps hours later.
         obstacle.sentence
+    } else if ways::test_stops_waiting_at(facts, host).is_some_and(|at| at <= facts.now) {
+        why_test_did_not_begin(facts, host)
     } else {
         return None;
     };
 
     Some(Entry::TestWakeEnded { host: host.clone(), why })
+}
+
+fn why_test_did_not_begin(facts: &Facts<'_>, host: &HostName) -> String {
+    let why = format!("{host} could not go off within {}", about(ways::TEST_WAKE_BEGINS_WITHIN));
+    let obstacle = facts.ledger.blocked.iter().find(|(key, block)| {
+        key.host.as_ref() == Some(host) && (key.code.keeps_on() || block.refused)
+    });
+    match obstacle {
+        Some((_, block)) => format!("{why}: {}", block.sentence),
+        None => why,
+    }
 }

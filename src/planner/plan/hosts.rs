@@ -10,6 +10,7 @@ pub(super) mod questions;
 pub(super) mod refusal_facts;
 mod servers_last;
 mod silent;
+pub(super) mod test_wake;
 pub(super) mod undone;
 mod unresponsive;
 pub(super) mod wake;

@@ -1,8 +1,7 @@
-# The owner shuts host3 down and unplugs it. In the evening a test wake of host2 needs its vote. Twelve hours after the
-# shutdown, spot tries to wake host3, as the status has said. The test wake lapses before the fourth attempt, so the
-# status names no time for that attempt.
+# host3 is unplugged while it sleeps. In the evening a test wake of host2 needs its vote, so spot tries to wake it. The
+# test wake lapses after half an hour, and the status names no time for an attempt after that.
 home: stock
-hosts: [{ name: host2, state: on }, { name: host3, state: on }]
+hosts: [{ name: host2, state: on }, { name: host3, state: off }]
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -14,12 +13,11 @@ policy:
   policies:
     - { name: evening, hosts: [host2], run: [{ from: "17:00", for: 8h }] }
     - { name: night, hosts: [host3], run: [{ from: "02:00", for: 1h }] }
-begins: Mon 09:10
+begins: Mon 18:30
 events:
-  - { at: "Mon 09:22", press: host3 }
-  - { at: "Mon 09:32", cut: host3 }
+  - { at: "Mon 19:00", cut: host3 }
   - { at: "Mon 19:10", test-wake: host2, yes: true }
-ends: Mon 23:00
+ends: Mon 21:00
 expect:
   - { warned: [wake_failing], of: [host3] }
-  - { from: "Mon 19:10", until: "Mon 23:00", on: [host2] }
+  - { from: "Mon 19:10", until: "Mon 21:00", on: [host2] }

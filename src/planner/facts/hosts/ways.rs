@@ -10,6 +10,9 @@ use crate::facts::Facts;
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
 pub(crate) const TEST_WAKE_TIMEOUT: Duration = Duration::from_hours(3);
+/// A test wake ends if its host has not begun to go off within this time. Later, its user would no
+/// longer be watching, and its guests might be in use.
+pub(crate) const TEST_WAKE_BEGINS_WITHIN: Duration = Duration::from_mins(30);
 /// How much later than the timestamp of a turn's entries an answer may arrive in that turn.
 const MAX_ANSWER_LAG: Duration = Duration::from_secs(30);
 
@@ -58,6 +61,23 @@ pub(crate) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
         && record.power_offs_since(*asked) == 0;
     let tries_next_way = record.ready.is_some() && test_tries_another_way(facts, host);
     record.off.is_none() && (begins || tries_next_way)
+}
+
+/// When a test wake ends that is waiting to drain or power off `host`; `None` if it is not waiting.
+/// The time counts anew for each further way, and after each guest that has left.
+pub(crate) fn test_stops_waiting_at(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let asked = *facts.ledger.test_wakes.get(host)?;
+    if !test_wants_it_off(facts, host) || facts.ledger.has_begun_power_off(host) {
+        return None;
+    }
+
+    let departures = facts.ledger.guests.values().filter_map(|guest| guest.left_for_test.as_ref());
+    let last_step = departures
+        .filter(|(from, _)| from == host)
+        .map(|(_, at)| *at)
+        .chain(facts.ledger.host(host).ready)
+        .fold(asked, Timestamp::max);
+    Some(last_step + TEST_WAKE_BEGINS_WITHIN)
 }
 
 /// Whether the host of a test wake is back from a power-off, and no further one follows.

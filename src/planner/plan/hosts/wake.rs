@@ -18,7 +18,7 @@ use super::silent::{self, may_be_running, may_be_under_repair};
 use super::ways::{self, FIRST_PACKETS, NextWakeAction, WAKE_REPEATED_EVERY, pause_after};
 use crate::detect::{SILENT_FOR, wake_failed};
 use crate::facts::backups::backup_needs::time_after_a_sleep;
-use crate::facts::hosts::ways::{TEST_WAKE_TIMEOUT, usable};
+use crate::facts::hosts::ways::{TEST_WAKE_TIMEOUT, test_stops_waiting_at, usable};
 use crate::facts::hosts::{readiness, sender};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
@@ -463,7 +463,9 @@ fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
 
     // A rescue may only replace the votes of a host that is off for a test wake, so it counts as
     // ended if a test wake has timed out by `at`.
-    let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + TEST_WAKE_TIMEOUT <= at);
+    let test_lapses = ctx.ledger.test_wakes.iter().any(|(host, since)| {
+        test_stops_waiting_at(ctx, host).unwrap_or(*since + TEST_WAKE_TIMEOUT) <= at
+    });
     let ends_at_unknown_time = reason.for_backups()
         || reason.source.properties().is_brief
         || reason.code == ReasonCode::Storage;
