@@ -152,7 +152,9 @@ fn is_use_of_stopped_guest(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
 fn can_be_replaced_without_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let quorum = &ctx.quorum_hosts;
     let mut usual = quorum.candidates.iter().filter(|voter| quorum.is_usual(voter));
-    usual.all(|voter| voter != host && ctx.seen.is_member(voter) && !ctx.is_leaving(voter))
+    usual.all(|voter| {
+        voter != host && ctx.seen.is_member(voter) && !ctx.ledger.has_begun_power_off(voter)
+    })
 }
 
 /// The stay of a helper that is on because other hosts are full. Its end is unknown, so it counts

@@ -125,7 +125,8 @@ impl<'a> Candidates<'a> {
             .iter()
             .map(|(host, _)| *host)
             .filter(|host| {
-                let stays_in_service = !kept_off(ctx, host) && !ctx.is_leaving(host);
+                let stays_in_service =
+                    !kept_off(ctx, host) && !ctx.ledger.has_begun_power_off(host);
                 quorum.is_usual(host) && !self.voters.contains(host) && stays_in_service
             })
             .collect();
