@@ -94,7 +94,7 @@ pub(super) struct Accepted {
     pub sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
     pub others: Vec<Text>,
-    /// What a user at a terminal must agree to first. Without a terminal nobody is asked.
+    /// The warnings that a user must have seen before confirming.
     pub caution: Vec<Text>,
     /// How to take the command back or to change it. A preview leaves this out.
     pub afterwards: Vec<Text>,
@@ -115,6 +115,14 @@ impl Accepted {
     fn mention_others(&mut self, sentence: Text) {
         self.sentences.push(sentence.clone());
         self.others.push(sentence);
+    }
+
+    /// Adds sentences about harm that the command may do.
+    fn warn(&mut self, warnings: impl IntoIterator<Item = Text>) {
+        for warning in warnings {
+            self.sentences.push(warning.clone());
+            self.caution.push(warning);
+        }
     }
 
     /// Lets the client wait for the end of the command with this id.
@@ -190,7 +198,7 @@ impl CommandContext<'_> {
                 let end = self.requested_end(None, *until, *for_seconds)?;
                 self.for_each_host(hosts, |name, host| {
                     let mut accepted = self.down(name, host, end, requester, *leave_others)?;
-                    accepted.sentences.extend(self.mount_warnings(name, hosts));
+                    accepted.warn(self.mount_warnings(name, hosts));
                     Ok(accepted)
                 })?
             }
@@ -519,11 +527,11 @@ impl CommandContext<'_> {
             text!(REPLIES, "prove", host = name)
         };
         let mut accepted = Accepted::recording(entry, sentence);
-        accepted.sentences.extend(self.outage_warning(name, None, requester.confirmed)?);
-        accepted.sentences.extend(self.zfs_warnings(name));
-        accepted.sentences.extend(self.mount_warnings(name, &[]));
+        accepted.warn(self.outage_warning(name, None, requester.confirmed)?);
+        accepted.warn(self.zfs_warnings(name));
+        accepted.warn(self.mount_warnings(name, &[]));
         let card = self.seen.wake_card(name, &host.macs);
-        accepted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
+        accepted.warn(card.and_then(|card| card_warning(name, &card)));
         Ok(accepted.with_follow_id(id))
     }
 }

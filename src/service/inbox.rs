@@ -300,7 +300,7 @@ pub enum CommandReply {
         /// The sentences that name other users who need the host.
         #[serde(default)]
         others: Vec<Text>,
-        /// What a user at a terminal must agree to first. Without a terminal nobody is asked.
+        /// The warnings that a user must have seen before confirming, separated by semicolons.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         caution: Option<Box<str>>,
         #[serde(default)]
@@ -313,6 +313,19 @@ pub enum CommandReply {
 }
 
 impl CommandReply {
+    /// The harm that a preview shows, in short texts without a semicolon: its warnings, and the
+    /// guests that are interrupted. The user is asked again if the confirmation would cover more
+    /// than was shown.
+    pub fn harm(&self) -> BTreeSet<String> {
+        let CommandReply::Preview { caution, effects, .. } = self else { return BTreeSet::new() };
+
+        let warnings = caution.iter().flat_map(|caution| caution.split(';'));
+        warnings
+            .map(|warning| warning.trim().to_owned())
+            .chain(effects.iter().flat_map(CommandPreview::interruptions))
+            .collect()
+    }
+
     pub(crate) fn refused(sentence: impl Into<String>, remedy: impl Into<Text>) -> CommandReply {
         CommandReply::Refused { sentence: sentence.into(), remedy: remedy.into() }
     }

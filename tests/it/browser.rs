@@ -784,6 +784,33 @@ fn what_was_typed_survives_a_refusal_and_a_login() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn a_dialog_that_was_left_open_asks_again_when_a_guest_has_come_into_use() {
+    let world = format!("{WORLD}script: [{{ after: 6m, load: {{ guest: 202, cpu: 90% }} }}]");
+    let policy = POLICY
+        .replace("pinned: true", "pinned: true, otherwise: shutdown")
+        .replace("hosts: [host3], run: [{ from: '0 18", "hosts: [host2], run: [{ from: '0 6");
+
+    browsed(async |browser| {
+        let home = served(&world, &policy);
+        browser.log_in(&home).await;
+        browser.open_dialog("a[href='/ask/down/host2']", "will be shut down").await;
+        let dialog = browser.script("return document.querySelector('dialog').innerText").await;
+        assert!(!dialog.to_string().contains("in use"), "{dialog}");
+
+        // The overview behind the dialog is still updated.
+        browser.until("document.getElementById('hosts').innerText.includes('in use')").await;
+        browser.click("dialog button.primary").await;
+        browser.dialog_says("Nothing has been done yet").await;
+        browser.dialog_says("is in use. It will be shut down").await;
+        assert_eq!(home.json(&["status", "--json"])["commands"], json!([]));
+
+        browser.confirm_dialog().await;
+        assert_eq!(home.json(&["status", "--json"])["commands"][0]["want"], "down");
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_dialog_confirms_only_what_it_has_shown_and_never_leaves_the_page() {
     play(async |home, browser| {
         browser.log_in(home).await;

@@ -4,6 +4,8 @@
 //! get one [`CommandPreview`] per host in `Asked::Shown`. They show [`CommandPreview::sentences`],
 //! and ask for confirmation if [`CommandPreview::interrupts`].
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use spot_messages::{codes, list, phrase};
 use spot_model::{HostName, Moment, Observation, Vmid};
@@ -221,6 +223,19 @@ impl CommandPreview {
     /// Whether the configuration of a guest has not been read yet.
     pub fn unknown(&self) -> bool {
         self.guests.iter().any(|guest| guest.outcome == OutcomeCode::Unknown)
+    }
+
+    /// A word for each guest that may be interrupted, and another if it is in use. A confirmation
+    /// covers only the words of the preview that was shown.
+    pub fn interruptions(&self) -> BTreeSet<String> {
+        let mut words = BTreeSet::new();
+        for guest in self.guests.iter().chain(&self.later_guests) {
+            if guest.interrupted() || guest.outcome == OutcomeCode::Unknown {
+                words.insert(format!("{}:{}", guest.guest, guest.outcome));
+                words.extend(guest.in_use.then(|| format!("{}:in_use", guest.guest)));
+            }
+        }
+        words
     }
 
     /// What becomes of the guests, and what keeps the host on.

@@ -18,7 +18,7 @@ use axum::extract::{Form, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
-use confirmation::{PreviewResult, ends_more_than_was_shown, reasons_of_others};
+use confirmation::{PreviewResult, does_more_than_was_shown, reasons_of_others};
 use form::{Action, ActionForm};
 use keep_on::LaterEnds;
 use serde::Deserialize;
@@ -120,9 +120,9 @@ async fn confirm(
         let shown = ends.split_whitespace().map(str::to_owned).collect();
         command = Command::EndOnly { command: Box::new(command), shown };
     } else {
-        // The button confirms the effect only on the people and for the time listed beside it.
+        // The button confirms only the effects and the time that are listed beside it.
         let shown = preview(&web, command.clone(), &session.by).await;
-        if ends_more_than_was_shown(&action, &given, &shown) || !given.was_previewed(&ctx) {
+        if does_more_than_was_shown(&action, &given, &shown) || !given.was_previewed(&ctx) {
             return confirmation::page(&ctx, session, &action, &given, &shown);
         }
         if reasons_of_others(&shown).is_empty() {

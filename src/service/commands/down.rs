@@ -96,7 +96,9 @@ impl CommandContext<'_> {
 
         let next_window = self.window_after_down(name);
         accepted.add(self.begin_pause(name, by, until, next_window, ended));
+        accepted.warn(self.zfs_warnings(name));
         accepted.sentences.extend(self.consequences_of_down(name, until, next_window));
+        accepted.warn(self.wake_warning(name));
         Ok(accepted.with_follow_id(host_id(CommandWant::Down, name)))
     }
 
@@ -229,7 +231,7 @@ impl CommandContext<'_> {
         until: Option<Timestamp>,
         next_window: Option<Timestamp>,
     ) -> Vec<Text> {
-        let mut sentences = self.zfs_warnings(host);
+        let mut sentences = Vec::new();
         let bookings = &self.ledger.host(host).bookings;
         let off_until = until.or(next_window).or(bookings.iter().map(|booked| booked.since).min());
         for booked in
@@ -260,16 +262,16 @@ impl CommandContext<'_> {
             sentences.push(text!(REPLIES, "down/voter", voter = host, host = successor));
         }
         sentences.extend(no_spare_vote_without(&facts, host));
-        if let Some(why) = sender::why_unreachable(&facts, host) {
-            sentences.push(Text::from(format!(
-                "no wake-up packet can be sent to {host} ({why}); you may have to switch it on \
-                 manually"
-            )));
-        } else if !facts.proven(host) {
-            sentences.push(Text::from(format!(
-                "{host} has not passed a test wake; you may have to switch it on manually"
-            )));
-        }
         sentences
+    }
+
+    fn wake_warning(&self, host: &HostName) -> Option<Text> {
+        let facts = self.facts()?;
+        let cause = match sender::why_unreachable(&facts, host) {
+            Some(why) => format!("no wake-up packet can be sent to {host} ({why})"),
+            None if facts.proven(host) => return None,
+            None => format!("{host} has not passed a test wake"),
+        };
+        Some(format!("{cause}; you may have to switch it on manually").into())
     }
 }

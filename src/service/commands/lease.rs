@@ -225,7 +225,7 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let confirmed = lease_request.confirmed;
         let mut accepted = Accepted::default();
-        accepted.sentences.extend(self.outage_warning(name, lease.guest, confirmed)?);
+        accepted.warn(self.outage_warning(name, lease.guest, confirmed)?);
         if self.ledger.test_wakes.contains_key(name) {
             accepted.add(self.cancel_test_wake(name, &lease.by));
         }

@@ -167,9 +167,9 @@ async fn ask_and_submit(
         }
 
         // Someone may have started to need the host while the prompt was open. The user has
-        // not agreed to that, so a changed preview is confirmed again.
+        // not agreed to that, so a worse preview is confirmed again.
         match preview(&command, submit).await? {
-            Some(now) if now.affected() != shown.affected() => {
+            Some(now) if now.is_worse_than(&shown) => {
                 output::remark("The situation changed while spot waited for your answer:");
                 now.print(&now.sentences)?;
                 shown = now;

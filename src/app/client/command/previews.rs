@@ -1,10 +1,11 @@
 //! Asks the service what a command would do to guests and other users, and prints that.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use spot_messages::{Text, text};
 use spot_model::HostName;
-use spot_planner::status::{CommandPreview, GuestPreview, ModeCode, guest_names};
+use spot_planner::status::{CommandPreview, ModeCode, guest_names};
 use spot_service::{Command, CommandReply};
 
 use super::replies::print_on;
@@ -23,6 +24,7 @@ pub struct DrainPreview {
     /// The sentences that name other users who need the host.
     pub others: Vec<Text>,
     effects: Vec<CommandPreview>,
+    harm: BTreeSet<String>,
 }
 
 impl DrainPreview {
@@ -62,16 +64,10 @@ impl DrainPreview {
             || self.effects.iter().any(|effect| effect.interrupts() || effect.unknown())
     }
 
-    /// The users and guests that are affected, for comparing two previews. The other sentences are
-    /// left out, because the times and numbers in them keep changing.
-    pub(super) fn affected(&self) -> (&[Text], Vec<GuestPreview>) {
-        let guests = self
-            .effects
-            .iter()
-            .flat_map(|effect| &effect.guests)
-            .map(|guest| GuestPreview { why: None, ..guest.clone() })
-            .collect();
-        (&self.others, guests)
+    /// Whether the command would now do harm, or affect other users, in a way that was not `shown`.
+    pub(super) fn is_worse_than(&self, shown: &DrainPreview) -> bool {
+        !self.harm.is_subset(&shown.harm)
+            || self.others.iter().any(|other| !shown.others.contains(other))
     }
 }
 
@@ -109,9 +105,9 @@ pub async fn preview(
 
     let mut latest = None;
     for _ in 0..ATTEMPTS {
-        let CommandReply::Preview { mut sentences, effects, plan, others, .. } =
-            submit(Command::Preview { of: Box::new(command.clone()) }, UNCONFIRMED).await?
-        else {
+        let reply = submit(Command::Preview { of: Box::new(command.clone()) }, UNCONFIRMED).await?;
+        let harm = reply.harm();
+        let CommandReply::Preview { mut sentences, effects, plan, others, .. } = reply else {
             // The command itself will be refused with the same sentence.
             return Ok(None);
         };
@@ -120,7 +116,7 @@ pub async fn preview(
             sentences.push(text!(REPLIES, "dry/acts"));
         }
         let effects_are_known = !effects.iter().any(CommandPreview::unknown);
-        latest = Some(DrainPreview { sentences, others, effects });
+        latest = Some(DrainPreview { sentences, others, effects, harm });
         if effects_are_known {
             break;
         }

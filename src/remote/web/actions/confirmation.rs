@@ -19,13 +19,18 @@ use crate::web::page::{PageContext, host_path, is_skipped_backup};
 /// The answer of the service to a request for a preview.
 pub(super) type PreviewResult = Result<CommandReply, ServiceTrouble>;
 
-/// Whether the action would now affect other people, or end an instruction, in a way that the page
-/// with the button did not show.
-pub(super) fn ends_more_than_was_shown(
+/// Whether the action would now do harm, affect other people, or end an instruction, in a way that
+/// the page with the button did not show.
+pub(super) fn does_more_than_was_shown(
     action: &Action,
     given: &ActionForm,
     preview: &PreviewResult,
 ) -> bool {
+    let is_known = |harm: &String| given.harm.split(';').any(|shown| shown == harm);
+    if !harm(preview).iter().all(is_known) {
+        return true;
+    }
+
     let others = reasons_of_others(preview);
     if !others.is_empty() && others != given.others {
         return true;
@@ -39,6 +44,10 @@ pub(super) fn ends_more_than_was_shown(
     let Some(shown_names) = &given.ends else { return false };
     let was_shown = |name: &str| shown_names.split_whitespace().any(|known| known == name);
     !ended_instructions(preview).split_whitespace().all(was_shown)
+}
+
+fn harm(preview: &PreviewResult) -> Vec<String> {
+    preview.iter().flat_map(CommandReply::harm).collect()
 }
 
 /// The reasons of other people who need the host, as the hidden field `others` has them.
@@ -154,7 +163,7 @@ fn effects_section(
                     "Nothing has been done yet. This preview now uses what you entered. "
                     "Check it, and confirm."
                 }
-            } @else if was_submitted && ends_more_than_was_shown(action, given, preview) {
+            } @else if was_submitted && does_more_than_was_shown(action, given, preview) {
                 p.note role="status" {
                     "Nothing has been done yet, because something has changed since the page was "
                     "shown. Check the new preview, and confirm."
@@ -169,6 +178,7 @@ fn effects_section(
             input type="hidden" name="shown_until" value=(given.until);
             input type="hidden" name="shown_hosts" value=(given.all_hosts(ctx));
             input type="hidden" name="others" value=(reasons_of_others(preview));
+            input type="hidden" name="harm" value=(harm(preview).join(";"));
             input type="hidden" name="ends" value=(ended_instructions(preview));
         }
     }

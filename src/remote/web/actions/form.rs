@@ -192,6 +192,9 @@ pub(super) struct ActionForm {
     /// The reasons of other people who need the host, as the preview has shown them.
     #[serde(default)]
     pub others: String,
+    /// The harm that the preview has shown, separated by semicolons.
+    #[serde(default)]
+    pub harm: String,
     /// The refused door that is started anyway.
     #[serde(default)]
     pub door: String,

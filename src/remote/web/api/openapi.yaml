@@ -597,6 +597,7 @@ components:
         commands: { $ref: "#/components/schemas/Status/properties/commands" }
         sentence: { description: "`refused` and `confirm`: the cause.", type: string }
         remedy: { description: "`refused`: what helps.", type: string }
+        caution: { description: "`preview`: its warnings, separated by semicolons.", type: string }
         others: { description: "`preview`: the sentences about other people's requests.", type: array, items: { type: string } }
         plan: { description: "`preview`: the plan after the command.", $ref: "#/components/schemas/Plan" }
         effects:
