@@ -39,6 +39,8 @@ pub struct CephPool {
     pub size: u64,
     /// With fewer copies than this, Ceph blocks reads and writes.
     pub min_size: u64,
+    /// The ID of the CRUSH rule that places its copies.
+    pub crush_rule: Option<u64>,
 }
 
 impl fmt::Display for CephPool {
@@ -59,6 +61,9 @@ pub struct ObservedCeph {
     pub needed: Option<(String, String)>,
     /// A pool that cannot lose a single copy. It is read only if a healthy Ceph needs an OSD.
     pub pool_without_spare: Option<CephPool>,
+    /// A pool that may keep several copies on one host. It is read only for a host with several
+    /// OSDs, because PVE can ask Ceph only whether each of them may stop alone.
+    pub pool_by_osd: Option<String>,
     /// Read only for a host that has daemons.
     pub status: CephStatus,
     pub layout: CephLayout,

@@ -554,6 +554,14 @@ impl Client {
         self.get(to, format!("/nodes/{node}/ceph/pool"), &[], CEPH_LIMIT, wire::ceph_pools).await
     }
 
+    pub async fn crush_rules(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> Result<wire::CrushRules, ReadError> {
+        self.get(to, format!("/nodes/{node}/ceph/crush"), &[], CEPH_LIMIT, wire::crush_rules).await
+    }
+
     pub async fn ceph_status(&self, to: &HostName) -> Result<CephStatus, ReadError> {
         self.get(to, "/cluster/ceph/status".into(), &[], CEPH_LIMIT, wire::ceph_status).await
     }

@@ -8,6 +8,7 @@
 
 mod ceph;
 mod cluster;
+mod crush;
 mod guest;
 mod host;
 mod mapping;
@@ -32,6 +33,7 @@ pub use cluster::{
     ha_resources, ha_rules, joined_nodes, live_quorum, manager_status, permissions,
     shutdown_policy, standalone_status, storages,
 };
+pub use crush::{CrushRules, FailureDomain, crush_rules};
 pub use guest::{
     GuestEntry, LocalDevice, LocalDisk, Precondition, Replication, guest_config, guests,
     precondition, replications,

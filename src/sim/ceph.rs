@@ -1,5 +1,5 @@
-//! Ceph with one replicated pool, whose copies lie on different hosts. Every combination of hosts
-//! shares some placement group, and Ceph never moves a copy elsewhere.
+//! Ceph with one replicated pool, whose copies lie on different hosts or OSDs. Every combination of
+//! those shares some placement group, and Ceph never moves a copy elsewhere.
 //!
 //! Without a pool, Ceph neither stalls nor objects unless an event says so.
 
@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 
 use spot_model::HostName;
 
-use super::ceph_state::{Ceph, CephPoolFile};
+use super::ceph_state::{Ceph, CephPoolFile, FailureDomain};
 use super::file::WorldFile;
 use super::power::Host;
 use super::world::World;
 
 /// PVE's default, which a home gets if enough of its hosts have OSDs.
-const DEFAULT_POOL: CephPoolFile = CephPoolFile { size: 3, min_size: 2 };
+const DEFAULT_POOL: CephPoolFile =
+    CephPoolFile { size: 3, min_size: 2, failure_domain: FailureDomain::Host };
 
 impl Ceph {
     pub fn new(file: &WorldFile) -> Ceph {
@@ -103,13 +104,23 @@ impl World {
     fn has_enough_copies(&self, without_osd: Option<&str>) -> bool {
         let Some(pool) = self.ceph.pool else { return true };
 
-        let osd_hosts = self.hosts.values().filter(|host| host.osds().next().is_some());
-        let copies = pool.size.min(osd_hosts.clone().count());
-        let missing = osd_hosts
-            .filter(|host| {
-                self.has_osd_down(host) || without_osd.is_some_and(|osd| host.has_ceph_daemon(osd))
-            })
-            .count();
+        // How many of these OSDs of one host can have a copy of the same data.
+        let places = |osds: usize| match pool.failure_domain {
+            FailureDomain::Host => osds.min(1),
+            FailureDomain::Osd => osds,
+        };
+        let missing_osds = |host: &Host| {
+            let is_stopped = without_osd.is_some_and(|osd| host.has_ceph_daemon(osd));
+            if host.phase.in_cluster() {
+                usize::from(self.has_osd_down(host)) + usize::from(is_stopped)
+            } else {
+                host.osds().count()
+            }
+        };
+
+        let copies =
+            pool.size.min(self.hosts.values().map(|host| places(host.osds().count())).sum());
+        let missing = self.hosts.values().map(|host| places(missing_osds(host))).sum();
         copies.saturating_sub(missing) >= pool.min_size
     }
 

@@ -11,6 +11,17 @@ use spot_model::HostName;
 pub struct CephPoolFile {
     pub size: usize,
     pub min_size: usize,
+    #[serde(default)]
+    pub failure_domain: FailureDomain,
+}
+
+/// No two copies lie on the same one of these.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FailureDomain {
+    #[default]
+    Host,
+    Osd,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -19,6 +19,11 @@ pub(super) const ROWS: &[Row] = &[
         "give each pool a size above its min_size, such as 3 and 2; `ceph osd pool ls detail` shows both",
     ),
     (
+        "ceph/domain",
+        "Ceph may keep several copies on {host}, because the rule of pool {pool} chooses OSDs",
+        "give the pool a CRUSH rule whose failure domain is host; `ceph osd crush rule dump` shows the rules",
+    ),
+    (
         "ceph/daemon",
         "Ceph is healthy, but cannot do without {daemon} on {host}: {words}",
         "create such a daemon on a further host",

@@ -4,7 +4,7 @@ use spot_model::{Answer, CephLayout, CephPool, CephReading, HostName, ObservedCe
 
 use super::ApiJob;
 use crate::client::ReadError;
-use crate::wire::CephDaemon;
+use crate::wire::{CephDaemon, FailureDomain};
 
 /// A daemon that Ceph's `cmd-safety` can judge: a monitor, an OSD or a metadata server.
 struct CheckedDaemon {
@@ -68,6 +68,10 @@ impl ApiJob<'_> {
             let has_own_flag =
                 flagged.contains(&node) || ceph.osds().all(|osd| flagged.contains(osd));
             ceph.noout = has_own_flag || self.at(&to, client.ceph_noout(&to)).await?;
+        }
+
+        if ceph.osds().count() > 1 {
+            ceph.pool_by_osd = self.pool_by_osd(&to, &node).await?;
         }
 
         for daemon in &daemons {
@@ -170,6 +174,22 @@ impl ApiJob<'_> {
             layout.entry(endpoints.host(&daemon.node)).or_default().push(daemon.name());
         }
         layout
+    }
+
+    /// The name of a pool whose rule chooses OSDs instead of hosts.
+    async fn pool_by_osd(&mut self, to: &HostName, node: &str) -> Result<Option<String>, String> {
+        let client = &self.context.client;
+        let pools = self.at(to, client.ceph_pools(to, node)).await?;
+        let rules = self.at(to, client.crush_rules(to, node)).await?;
+
+        for pool in pools {
+            match pool.crush_rule.and_then(|id| rules.get(&id)) {
+                Some(FailureDomain::HostOrLarger) => {}
+                Some(FailureDomain::Osd) => return Ok(Some(pool.name)),
+                None => return Err(format!("the CRUSH map has no rule for pool {}", pool.name)),
+            }
+        }
+        Ok(None)
     }
 
     /// This only explains an objection of Ceph, so a failed read must not hide that objection.

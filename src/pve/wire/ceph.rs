@@ -136,10 +136,13 @@ pub fn ceph_pools(body: &[u8]) -> Result<Vec<CephPool>, String> {
         size: Option<u64>,
         #[serde(default, deserialize_with = "number")]
         min_size: Option<u64>,
+        #[serde(default, deserialize_with = "number")]
+        crush_rule: Option<u64>,
     }
 
     let parse = |entry: Entry| {
-        Some(CephPool { name: entry.pool_name?, size: entry.size?, min_size: entry.min_size? })
+        let Entry { pool_name, size, min_size, crush_rule } = entry;
+        Some(CephPool { name: pool_name?, size: size?, min_size: min_size?, crush_rule })
     };
     let pools: Option<Vec<_>> = data::<Vec<Entry>>(body)?.into_iter().map(parse).collect();
     pools.ok_or_else(|| "a pool without its name or size".to_owned())

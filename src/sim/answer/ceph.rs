@@ -4,6 +4,7 @@
 use serde_json::{Value, json};
 
 use super::{Answer, ApiRefusal, RequestContext, failed};
+use crate::ceph_state::FailureDomain;
 use crate::power::Host;
 
 /// A host without Ceph lacks its binaries.
@@ -99,9 +100,26 @@ pub(super) fn pools(context: &RequestContext) -> Answer {
         .ceph
         .pool
         .iter()
-        .map(|pool| json!({ "pool_name": "guests", "size": pool.size, "min_size": pool.min_size }))
+        .map(|pool| {
+            json!({
+                "pool_name": "guests", "size": pool.size, "min_size": pool.min_size, "crush_rule": 0,
+            })
+        })
         .collect();
     Ok(pools.into())
+}
+
+/// `GET /nodes/{n}/ceph/crush`: the CRUSH map as text, of which only the rule is simulated.
+pub(super) fn crush_map(context: &RequestContext) -> Answer {
+    require_ceph(context)?;
+
+    let choice = match context.world.ceph.pool.map(|pool| pool.failure_domain).unwrap_or_default() {
+        FailureDomain::Host => "chooseleaf firstn 0 type host",
+        FailureDomain::Osd => "choose firstn 0 type osd",
+    };
+    let steps = format!("\tstep take default\n\tstep {choice}\n\tstep emit\n");
+    let map = format!("# rules\nrule replicated_rule {{\n\tid 0\n\ttype replicated\n{steps}}}\n");
+    Ok(Value::from(map).into())
 }
 
 /// `GET /cluster/ceph/status`.

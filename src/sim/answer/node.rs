@@ -180,9 +180,10 @@ pub(super) fn route(
         ("GET", ["replication", id, "log"]) => {
             forwarded(context, node, &["start", "limit"], |context| replication::log(context, id))
         }
-        ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "pool" | "cmd-safety")]) => {
-            ceph(context, node, what)
-        }
+        (
+            "GET",
+            ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "pool" | "crush" | "cmd-safety")],
+        ) => ceph(context, node, what),
         (_, ["tasks", subpath @ ..]) => tasks::route(context, method, node, subpath),
         ("GET", [kind @ ("qemu" | "lxc")]) => {
             let kind = guest_kind(kind);
@@ -239,6 +240,7 @@ fn ceph(context: RequestContext, node: &str, what: &str) -> Answer {
         "mgr" | "mds" => ceph::daemons(context, what),
         "osd" => ceph::disks(context),
         "pool" => ceph::pools(context),
+        "crush" => ceph::crush_map(context),
         _ => ceph::safety(context),
     })
 }

@@ -50,4 +50,7 @@ pub(super) fn add_pool(world: &mut Value, seen: &Observation) {
     let has_spare = size > 1 && !needed.iter().any(|(daemon, _)| is_osd(daemon));
     let min_size = if has_spare { size - 1 } else { size };
     world["ceph_pool"] = json!({ "size": size, "min_size": min_size });
+    if readings(seen).any(|ceph| ceph.pool_by_osd.is_some()) {
+        world["ceph_pool"]["failure_domain"] = "osd".into();
+    }
 }

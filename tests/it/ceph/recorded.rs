@@ -21,6 +21,22 @@ use spot_story::play::Simulation;
 use super::POLICY;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
+const CRUSH_RULES: &str = "
+rule replicated_rule {
+    id 0
+    type replicated
+    step take default
+    step chooseleaf firstn 0 type host
+    step emit
+}
+rule by_osd {
+    id 1
+    type replicated
+    step take default
+    step choose firstn 0 type osd
+    step emit
+}
+";
 
 #[derive(Clone)]
 struct RecordedCeph<T> {
@@ -59,15 +75,28 @@ fn cluster(host3: &str, further_lines: &str) -> Simulation {
     Simulation::new(World::read(&format!("hosts: {hosts}\n{further_lines}")).unwrap(), None)
 }
 
+/// The recordings lack the pool and the CRUSH map, so these are added as the `state` had them.
+fn add_pool(recording: &mut Value, state: &str) {
+    let size = if state == "size2-min2" { 2 } else { 3 };
+    let rule = u8::from(state == "failure-domain-osd");
+    recording["pool"] =
+        json!([{ "pool_name": "guests", "size": size, "min_size": 2, "crush_rule": rule }]);
+    recording["crush"] = CRUSH_RULES.into();
+}
+
 /// A backend for the recorded `state`, and the count of its requests about Ceph.
 fn backend(state: &str, host3: &str) -> (PveBackend, Rc<Cell<u32>>) {
     let path = spot_testkit::root().join(format!("tests/recorded/ceph/ceph-{state}.json"));
-    let state = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+    let mut recording = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+    add_pool(&mut recording, state);
 
     let cluster = cluster(host3, "");
     let requests = Rc::default();
-    let transport =
-        RecordedCeph { state, cluster: cluster.transport(), requests: Rc::clone(&requests) };
+    let transport = RecordedCeph {
+        state: recording,
+        cluster: cluster.transport(),
+        requests: Rc::clone(&requests),
+    };
     (
         PveBackend::new(transport, cluster.waker(), cluster.clock.clone(), cluster.endpoints()),
         requests,
@@ -118,8 +147,8 @@ fn each_state_lets_a_host_sleep_or_names_the_cause() {
         ("host3-awake-still-recovering", "host2", "for now: Ceph needs osd.3"),
         ("one-mds", "host3", "keeps on: Ceph is healthy, but cannot do without mds.host3"),
         ("size2-min2", "host3", "size 2 and min_size 2; give each pool a size above"),
-        // Ceph refuses these OSDs only together, which PVE cannot ask. The wake limits the harm.
-        ("failure-domain-osd", "host3", "spares"),
+        // Ceph refuses these OSDs only together, which PVE cannot ask.
+        ("failure-domain-osd", "host3", "keeps on: Ceph may keep several copies on host3"),
     ] {
         let host = HostName::from(host);
         let verdict = match ceph_verdict(&must_read(POLICY), &observe(state, &host), &host).unwrap()

@@ -36,9 +36,9 @@ pub fn ceph_verdict(policy: &Policy, seen: &Observation, host: &HostName) -> Opt
 
     let may_pass = ceph.status.recovering_pgs > 0 || absent_hosts(seen, ceph).next().is_some();
     let flag = if settings.before_off.is_empty() { missing_flag(seen, host, ceph) } else { None };
-    Some(match (objection(seen, host, ceph), flag) {
+    Some(match (objection(seen, host, ceph), several_copies(host, ceph).or(flag)) {
         (Some(objection), _) if !may_pass => CephVerdict::KeepsOn(objection),
-        (_, Some(flag)) => CephVerdict::KeepsOn(flag),
+        (_, Some(setting)) => CephVerdict::KeepsOn(setting),
         (Some(objection), None) => CephVerdict::NeedsForNow(objection),
         (None, None) => CephVerdict::Spares,
     })
@@ -64,7 +64,8 @@ pub(super) fn can_spare(
     judge_answer(ctx, question.clone(), &subject, |answer| {
         let Answer::Ceph(ceph) = answer else { return Ok(()) };
         let flag = if hook_may_set_flag { None } else { missing_flag(ctx.seen, host, ceph) };
-        objection(ctx.seen, host, ceph).or(flag).map_or(Ok(()), Blocked::lasting)?;
+        let setting = several_copies(host, ceph).or(flag);
+        objection(ctx.seen, host, ceph).or(setting).map_or(Ok(()), Blocked::lasting)?;
         further_checks(ceph)
     })?;
 
@@ -135,6 +136,11 @@ fn absent_hosts<'a>(
     ceph: &'a ObservedCeph,
 ) -> impl Iterator<Item = &'a HostName> {
     ceph.layout.keys().filter(|host| seen.is_absent(host))
+}
+
+fn several_copies(host: &HostName, ceph: &ObservedCeph) -> Option<Blocked> {
+    let pool = ceph.pool_by_osd.as_ref()?;
+    Some(blocked!("ceph/domain", host, pool))
 }
 
 fn missing_flag(seen: &Observation, host: &HostName, ceph: &ObservedCeph) -> Option<Blocked> {
