@@ -178,7 +178,8 @@ impl Provider {
 
 /// Whether a webhook leads to Telegram's Bot API, which can also run on a server of one's own.
 fn is_telegram(url: &str) -> bool {
-    url.contains("/bot") && url.contains("/sendMessage")
+    // Telegram ignores the case of a method's name.
+    url.contains("/bot") && url.to_ascii_lowercase().contains("/sendmessage")
 }
 
 /// The text, or as many whole lines as fit into `most` bytes with a note where to read the rest.

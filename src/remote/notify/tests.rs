@@ -567,7 +567,9 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
 fn only_for_telegram_a_webhook_shortens_a_long_text() {
     in_time(async {
         let notice = Notice { text: "host3 vanished\n".repeat(400), ..vanished() };
-        for (path, fits) in [("bot1:a/sendMessage", true), ("hook", false)] {
+        for (path, fits) in
+            [("bot1:a/sendMessage", true), ("bot1:a/sendmessage", true), ("hook", false)]
+        {
             let (url, heard) = server(&[200]).await;
             let url = Secret::new(format!("{url}/{path}"));
             let template = r#"{"text": "{title}\n{text}"}"#.to_owned();
