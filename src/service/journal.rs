@@ -21,7 +21,7 @@ mod replay;
 mod schema;
 mod timers;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 pub use error::JournalError;
@@ -184,13 +184,12 @@ impl Journal {
             Ok(()) | Err(_) => {}
         }
 
-        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let connection = Connection::open_with_flags(path, flags)
-            .map_err(|fault| JournalError::of(&place, fault))?;
-        let cluster = String::new();
-        let mut journal = Journal { connection, lock: None, place, file: None, cluster };
-        journal.connection.busy_timeout(BUSY_TIMEOUT).map_err(|fault| journal.fault(fault))?;
-        journal.recognise()?;
+        let mut journal = match Journal::reader(path, &place) {
+            // SQLite creates an index of the log beside the journal, which a full disk or a
+            // read-only directory prevents. Without a log, the file alone has everything.
+            Err(_) if has_no_log(&place) => Journal::reader(&as_immutable(&place), &place)?,
+            opened => opened?,
+        };
         journal.convert_for_reading()?;
 
         journal.cluster = journal
@@ -201,6 +200,21 @@ impl Journal {
             .optional()
             .map_err(|fault| journal.fault(fault))?
             .unwrap_or_default();
+        Ok(journal)
+    }
+
+    /// `source` is the path or the URI of the journal at `place`.
+    fn reader(source: &Path, place: &str) -> Result<Journal, JournalError> {
+        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY
+            | OpenFlags::SQLITE_OPEN_NO_MUTEX
+            | OpenFlags::SQLITE_OPEN_URI;
+        let connection = Connection::open_with_flags(source, flags)
+            .map_err(|fault| JournalError::of(place, fault))?;
+
+        let (place, cluster) = (place.to_owned(), String::new());
+        let journal = Journal { connection, lock: None, place, file: None, cluster };
+        journal.connection.busy_timeout(BUSY_TIMEOUT).map_err(|fault| journal.fault(fault))?;
+        journal.recognise()?;
         Ok(journal)
     }
 
@@ -543,6 +557,17 @@ fn nanoseconds(at: Timestamp) -> i64 {
 
 fn from_nanoseconds(nanoseconds: i64) -> Timestamp {
     Timestamp::from_nanosecond(i128::from(nanoseconds)).expect("64 bits of nanoseconds fit")
+}
+
+/// Whether the write-ahead log is missing or empty, as after a service that has stopped in order.
+fn has_no_log(place: &str) -> bool {
+    std::fs::metadata(format!("{place}-wal")).map_or(0, |log| log.len()) == 0
+}
+
+/// The URI by which SQLite reads a file without a lock, a log or any other file beside it.
+fn as_immutable(place: &str) -> PathBuf {
+    let path = place.replace('%', "%25").replace('?', "%3F").replace('#', "%23");
+    format!("file:{path}?immutable=1").into()
 }
 
 /// Device and inode: the same path may lead to another file by now.

@@ -258,6 +258,26 @@ fn the_monitor_is_no_longer_called_after_three_crashes() {
     assert_eq!(was_called, [true, true, true, false]);
 }
 
+/// Runs a `command` for which no file may grow beyond this many `blocks`.
+fn on_a_full_disk(home: &Home, blocks: u32, command: &str) -> (i32, String) {
+    let line =
+        format!("trap '' XFSZ; ulimit -f {blocks}; exec \"$0\" --config spot.yaml {command}");
+    run(home.program("sh").args(["-c", &line]).arg(spot().get_program()))
+}
+
+#[test]
+fn without_the_service_the_journal_is_shown_on_a_full_disk() {
+    let home = Home::new();
+    let service = home.service();
+    service.signal("TERM");
+    assert_eq!(service.ends().0, 0);
+
+    for command in ["history", "status"] {
+        let (code, said) = on_a_full_disk(&home, 0, command);
+        assert!(code == 0 && said.contains("host1"), "{command}: {code}: {said}");
+    }
+}
+
 #[test]
 fn an_upgrade_on_a_full_disk_leaves_no_copy_that_would_erase_the_journal() {
     let home = Home::of(&WORLD.replace("cluster: homelab", "cluster: home"), POLICY);
@@ -266,9 +286,7 @@ fn an_upgrade_on_a_full_disk_leaves_no_copy_that_would_erase_the_journal() {
     home.write(&format!("{copies}/journal.db"), "the copy of an earlier upgrade");
     fs::write(home.path("state/journal.db"), &released).unwrap();
 
-    // No file may grow beyond a fraction of the journal.
-    let line = "trap '' XFSZ; ulimit -f 128; exec \"$0\" --config spot.yaml run";
-    let (code, said) = run(home.program("sh").args(["-c", line]).arg(spot().get_program()));
+    let (code, said) = on_a_full_disk(&home, 128, "run");
 
     assert!(code == 2 && said.contains("I/O error"), "{code}: {said}");
     let left: Vec<_> = fs::read_dir(home.path(copies)).unwrap().collect();
