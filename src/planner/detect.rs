@@ -28,6 +28,7 @@ mod quorum_sources;
 pub(crate) mod reboots;
 mod standalone;
 mod storages;
+mod templates;
 pub(crate) mod usual_hours;
 mod votes;
 mod watchdog;
@@ -58,6 +59,7 @@ pub use self::proofs::wake_failed;
 pub use self::quorum_sources::needs_live_quorum;
 pub(crate) use self::quorum_sources::qdevice_witness;
 pub use self::standalone::{LOST_AFTER, complete_standalone};
+pub use self::templates::complete_templates;
 pub use self::votes::ledger_of_votes;
 pub(crate) use self::votes::{ledger_with_votes, ledger_without_report};
 use crate::facts::Facts;
@@ -169,6 +171,7 @@ pub fn notice<'a>(
         detector.note_guests();
         detector.drop_outdated_harms();
         detector.note_inventory();
+        detector.note_templates();
     }
     detector.note_startups();
     detector.note_backups();

@@ -240,6 +240,9 @@ pub struct Ledger {
     /// The guests and storages of a standalone host. No other host can list them while it is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inventory: Option<Inventory>,
+    /// Kept because PVE forgets it 5 minutes after their host went off.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub templates: BTreeSet<Vmid>,
     /// Tasks that belong to `spot`, or were reported as another `spot`'s.
     pub tasks: known_tasks::KnownTasks,
     /// When another `spot` was last seen using the same API token, and what it did.

@@ -124,6 +124,7 @@ impl<S: Backend> Service<S> {
         seen.send_failures = self.check_senders();
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
+        detect::complete_templates(seen, self.store.ledger());
         detect::complete_backup_jobs(seen, self.store.ledger(), self.policy());
         self.interruptions.mark(seen, self.store.ledger());
         power_off_watch::drop_reports_before_retry(seen, self.store.ledger());

@@ -710,6 +710,10 @@ pub enum Entry {
         server: Server,
         experience: Experience,
     },
+    /// The guests that are templates have changed.
+    TemplatesSeen {
+        templates: BTreeSet<Vmid>,
+    },
     /// The guests and storages of a standalone host.
     InventorySeen {
         host: HostName,

@@ -184,6 +184,7 @@ impl fmt::Display for Entry {
             Entry::SenderRestored { host } => wakes::sender_restored(host),
             Entry::WakeCardSeen { host, card, wol } => wakes::card_seen(host, card, *wol),
 
+            Entry::TemplatesSeen { templates } => guests::templates(templates),
             Entry::InventorySeen { host, inventory } => hosts::inventory(host, inventory),
             Entry::MappingShared { host, mapping, devices } => {
                 hosts::mapping_shared(host, mapping, *devices)

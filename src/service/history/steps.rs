@@ -73,6 +73,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::IdleLevelLearned { .. }
         | Entry::IdlePeaksLearned { .. }
         | Entry::InventorySeen { .. }
+        | Entry::TemplatesSeen { .. }
         | Entry::LoginsChanged { .. }
         | Entry::MappingShared { .. }
         | Entry::StartupMeasured { .. }

@@ -96,6 +96,13 @@ pub(super) fn known(guest: Vmid, name: Option<&str>) -> String {
     }
 }
 
+pub(super) fn templates(templates: &BTreeSet<Vmid>) -> String {
+    if templates.is_empty() {
+        return "no guest is a template".to_owned();
+    }
+    format!("these guests are templates: {}", list(templates))
+}
+
 pub(super) fn name_decided(guest: Vmid, means: Option<Vmid>) -> String {
     match means {
         Some(other) => format!(
