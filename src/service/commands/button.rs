@@ -29,7 +29,10 @@ impl CommandContext<'_> {
         }
 
         if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
-            return Ok(Accepted::saying("that has ended already".into()));
+            return Err(CommandReply::refused(
+                "nothing was done, because that has ended or was changed since the page was shown",
+                "go back, and check what applies now",
+            ));
         }
         reply
     }

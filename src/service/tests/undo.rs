@@ -162,11 +162,11 @@ async fn cancelling_a_booking_that_was_replaced_does_not_look_successful() {
     assert!(reply.starts_with("refused: nothing was done"), "{reply}");
     assert_eq!(home.host3().off_bookings.len(), 1);
 
-    // The second click of a double click finds nothing to cancel, and is no failure.
+    // The page shows only refusals, so a booking that is gone must not look cancelled by it.
     let new_button = button(&mut home, cancel).await;
-    for _ in 0..2 {
+    for expected in ["taken", "refused: nothing was done, because that has ended"] {
         let reply = reply_text(home.ask_as(new_button.clone(), true).await.0);
-        assert!(reply.starts_with("taken"), "{reply}");
+        assert!(reply.starts_with(expected), "{reply}");
     }
     assert_eq!(home.host3().off_bookings.len(), 0);
 }
