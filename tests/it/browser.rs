@@ -811,6 +811,25 @@ fn a_dialog_that_was_left_open_asks_again_when_a_guest_has_come_into_use() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn a_phone_says_in_words_that_the_service_is_gone() {
+    play(async |home, browser| {
+        browser.emulate(PHONE, "light").await;
+        browser.log_in(home).await;
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+
+        drop(home.running.take());
+        browser.until("document.getElementById('live').textContent === 'not live'").await;
+        let is_readable = "scrollTo(0, document.body.scrollHeight);
+            const live = document.getElementById('live'), box = live.getBoundingClientRect();
+            return parseFloat(getComputedStyle(live).fontSize) >= 14
+                && box.top >= 0 && box.bottom <= innerHeight + 1";
+        assert_eq!(browser.script(is_readable).await, json!(true));
+        assert_eq!(browser.script(CONTRAST).await, json!([]));
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_dialog_confirms_only_what_it_has_shown_and_never_leaves_the_page() {
     play(async |home, browser| {
         browser.log_in(home).await;
