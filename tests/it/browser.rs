@@ -830,6 +830,22 @@ fn a_phone_says_in_words_that_the_service_is_gone() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn the_link_to_older_entries_is_updated_with_the_entries() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.goto(&home.url("/history")).await;
+
+        // The link of an earlier state of the list would skip the entries that have left it since.
+        let outdated = "<a href=\"/history?before=1\">Older</a>";
+        browser
+            .script(&format!("document.querySelector('nav.pages').innerHTML = '{outdated}'"))
+            .await;
+        browser.until("!document.querySelector('nav.pages a[href$=\"before=1\"]')").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_dialog_confirms_only_what_it_has_shown_and_never_leaves_the_page() {
     play(async |home, browser| {
         browser.log_in(home).await;

@@ -127,7 +127,7 @@ pub(super) async fn page(
             (list(&ctx, &found, wanted.detail()))
             (search_reach(&ctx, &found))
         }
-        nav.pages aria-label="Pages of the history" {
+        nav.pages id="pages" data-live[before.is_none()] aria-label="Pages of the history" {
             @if before.is_some() { a.button href=(address(None)) { "Newest" } }
             @if older.is_some() { a.button href=(address(older)) { "Older" } }
         }
@@ -249,7 +249,7 @@ pub(super) async fn operation(
             (list(&ctx, &found, Detail::OneAction))
             (search_reach(&ctx, &found))
         }
-        nav.pages aria-label="Pages of what happened" {
+        nav.pages id="pages" data-live[before.is_none()] aria-label="Pages of what happened" {
             @if before.is_some() { a.button href={ "/action/" (id) } { "Newest" } }
             // One search reads only a limited part of the journal.
             @if let Some(older) = older {
