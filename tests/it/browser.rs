@@ -846,6 +846,31 @@ fn the_link_to_older_entries_is_updated_with_the_entries() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn what_was_typed_survives_a_network_cut() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.goto(&home.url("/week")).await;
+        browser.open_dialog("#all-off", "This books host2 and host3 to be off").await;
+
+        let cut = "window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError())";
+        browser.script(cut).await;
+        browser.type_into("until", "1206").await;
+        browser.dialog_says("there is no preview for these times").await;
+        browser.click("dialog button.primary").await;
+        browser.dialog_says("spot did not respond").await;
+        assert_eq!(browser.value_of("until").await, "2026-12-06T00:00");
+
+        browser.script("window.fetch = realFetch").await;
+        browser.click("dialog button.primary").await;
+        browser.dialog_says("Nothing has been done yet").await;
+        browser.confirm_dialog().await;
+        let status = home.json(&["status", "--json"]);
+        assert_eq!(status["bookings"][0]["until"], "2026-12-06T00:00:00Z");
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_dialog_confirms_only_what_it_has_shown_and_never_leaves_the_page() {
     play(async |home, browser| {
         browser.log_in(home).await;

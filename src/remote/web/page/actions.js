@@ -42,6 +42,12 @@
     });
   };
 
+  // Replaces the preview by a note. Its hidden fields stay, so the service knows what was last shown.
+  const replacePreview = (form, textContent) => {
+    const effects = form.querySelector("#effects");
+    effects.replaceChildren(element("p", { className: "note bad", textContent }), ...effects.querySelectorAll("input"));
+  };
+
   // The preview follows what is entered, so that one press confirms what is shown.
   const letPreviewFollow = (form, address) => {
     const fields = [...form.querySelectorAll("#from, #until, #until-day")];
@@ -54,7 +60,9 @@
         const fresh = (await parsed(await fetch(edited))).getElementById("effects");
         await noPress();
         if (fresh && edit === lastEdit) updateInPlace(form.querySelector("#effects"), fresh);
-      } catch (_) { /* The button then shows the preview first. */ }
+      } catch (_) {
+        if (edit === lastEdit) replacePreview(form, "spot does not respond, so there is no preview for these times yet.");
+      }
     };
     for (const field of fields) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++lastEdit));
   };
@@ -149,7 +157,14 @@
       if (request === lastRequest) dialog.close();
       document.dispatchEvent(new Event("action-done"));
     } catch (_) {
-      showMessage("spot did not respond.", "History shows whether it has received your command.");
+      const [title, advice] = ["spot did not respond.", "History shows whether it has received your command."];
+      if (!form.isConnected) return showMessage(title, advice);
+
+      // The form keeps what was typed, for another try.
+      form.querySelector("#unsent")?.remove();
+      const note = element("p", { id: "unsent", className: "note bad", role: "alert", textContent: `${title} ${advice}` });
+      form.querySelector(".choice").before(note);
+      form.querySelector("button.primary").disabled = false;
     }
   };
 
