@@ -20,6 +20,7 @@ mod programs;
 mod public_certificate;
 mod reload;
 mod statements;
+mod untested_hosts;
 mod voters;
 
 use std::fs;

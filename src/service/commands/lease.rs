@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use jiff::{Timestamp, Unit};
 use spot_messages::{Text, exactly, text};
-use spot_model::{HostName, Tier, Vmid};
+use spot_model::{HostName, Mode, Tier, Vmid};
+use spot_planner::detect::SILENT_FOR;
 use spot_planner::facts::hosts::sender;
 use spot_planner::facts::priority::outage::{self, Outage};
 use spot_planner::facts::priority::pause::{ActivePause, pauses};
@@ -253,7 +254,9 @@ impl CommandContext<'_> {
             });
         }
         accepted.sentences.extend(self.overridden_bookings(name, &lease));
-        accepted.sentences.extend(self.pause_after_lease(name, until));
+        let afterwards =
+            self.untested_wake(name, host).or_else(|| self.pause_after_lease(name, until));
+        accepted.sentences.extend(afterwards);
 
         let id = up_id(name, lease.guest, &lease.by);
         let mut entry = lease.granted(name);
@@ -379,6 +382,21 @@ impl CommandContext<'_> {
         }
         let sentence = format!("{condition} (policy {policy}), and {host} will use the battery");
         if confirmed { Ok(Some(sentence.into())) } else { Err(CommandReply::Confirm { sentence }) }
+    }
+
+    /// The sentence for a host that will not go off after its lease, because it has no test wake.
+    /// One that has been off for a while passes the test by this very wake.
+    fn untested_wake(&self, name: &HostName, host: &HostSettings) -> Option<Text> {
+        let record = self.ledger.host(name);
+        let stays_untested = if self.seen.is_member(name) {
+            record.down_since().is_none() || !record.is_sent_off_since_boot()
+        } else {
+            record.off.is_some_and(|off| self.now.civil < off.at + SILENT_FOR)
+        };
+        let may_sleep = host.tier != Tier::Low && self.mode == Mode::Act;
+
+        (may_sleep && stays_untested && !self.facts()?.proven(name))
+            .then(|| format!("after that {name} stays on until it has passed a test wake").into())
     }
 
     /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`, if it
