@@ -265,15 +265,24 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
     textwrap::fill(&words.join(" "), options)
 }
 
-/// The words of `text`. A quoted item of a YAML list stays whole, so that it can be pasted.
+/// The words of `text`. A quoted item of a YAML list or a quoted path stays whole, so that it can
+/// be pasted.
 fn unbreakable_parts(mut text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     Box::new(std::iter::from_fn(move || {
-        let quoted = if text.starts_with("`- {") { text.find("}`").unwrap_or(0) } else { 0 };
+        let quoted = if text.starts_with("`- {") { text.find("}`") } else { end_of_quotes(text) };
+        let quoted = quoted.unwrap_or(0);
         let end = text[quoted..].find(' ').map_or(text.len(), |at| quoted + at + 1);
         let part = &text[..end];
         text = &text[end..];
         (!part.is_empty()).then(|| Word::from(part))
     }))
+}
+
+/// Where the closing quote is, if `text` begins with a word that is quoted for a shell.
+fn end_of_quotes(text: &str) -> Option<usize> {
+    // A quote within the word is written like this.
+    let rest = text.strip_prefix('\'')?.replace(r"'\''", "....");
+    Some(rest.find('\'')? + 1)
 }
 
 /// Columns as wide as their widest cell, with two spaces between them. The last column is wrapped
@@ -330,6 +339,13 @@ mod tests {
         assert_eq!(escaped("a\x1b[2Jb\u{9b}c\u{202e}d\n"), "a\\u{1b}[2Jb\\u{9b}c\\u{202e}d\\u{a}");
         assert_eq!(escape_controls("{\"a\":\"\u{9b}\u{7f}\"}"), "{\"a\":\"\\u009b\\u007f\"}");
         assert_eq!(console().style(Style::Red, "x\x1b"), "\x1b[31mx\\u{1b}\x1b[0m");
+    }
+
+    #[test]
+    fn a_quoted_path_is_not_wrapped() {
+        let path = r"'/srv/my lab/anna'\''s home/spot.yaml'";
+        let text = wrapped(24, "", "", &format!("run spot --config {path} status"));
+        assert_eq!(text, format!("run spot --config\n{path}\nstatus"));
     }
 
     #[test]
