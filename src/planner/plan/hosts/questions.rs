@@ -201,7 +201,10 @@ fn read_reports_before_drains(ctx: &PlanContext<'_>) {
         for member in
             ctx.seen.members().into_iter().filter(|member| needs_all_reports || member == host)
         {
-            ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
+            // A booting member would fail, and the safety check would still see that failure later.
+            if ctx.ledger.host(&member).answering.is_some() {
+                ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
+            }
         }
         // A question is sent with the next observation, so one is scheduled right away.
         ctx.set_timer(from + Duration::from_secs(1));
