@@ -5,6 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::problems::AT_ONCE;
 use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_model::{HostName, Tier};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::plan::SleepVerdict;
 use spot_planner::plan::hosts::coming_sleeps::{
@@ -151,15 +152,27 @@ impl<'s> Announcement<'s> {
         is_on_for_guest && self.guests().any(|guest| guest.left_off >= self.reason.since)
     }
 
-    /// The guests that the power-off will stop, and in which somebody may be working.
-    fn interrupted_guests(&self) -> impl Iterator<Item = &'s GuestView> {
-        self.guests().filter(|guest| stops_with(guest, self.host) && self.may_be_used(guest))
+    /// The guests that the power-off will stop.
+    fn stopped_guests(&self) -> impl Iterator<Item = &'s GuestView> {
+        self.guests()
+            .filter(|guest| stops_with(guest, self.host) && !has_other_host(guest, self.status))
+    }
+
+    /// Whether a person's request or start is ending. A use that has outlasted it only delays that
+    /// end.
+    fn is_end_of_request(&self) -> bool {
+        use ReasonCode::{AtWork, ByHand, GuestByHand, Knock, LeaseAwake};
+        let sleep = self.status.coming_sleeps.get(&self.host.name);
+        match self.reason.code {
+            LeaseAwake | Knock | ByHand | GuestByHand => true,
+            AtWork => sleep.is_some_and(|sleep| sleep.awaits_requested_guest),
+            _ => false,
+        }
     }
 
     fn may_be_used(&self, guest: &GuestView) -> bool {
         let Some(in_use) = guest.in_use else { return false };
         match self.reason.code {
-            // The holder of the lease was told its end.
             ReasonCode::LeaseAwake => !self.waits_for(guest),
             ReasonCode::AtWork => in_use.over_at.is_none(),
             _ => true,
@@ -214,8 +227,14 @@ impl<'s> Announcement<'s> {
         });
         // A person who pressed the power button was never told when the host goes off.
         let is_unexpected = self.reason.code == ReasonCode::ByHand && !waits_long;
-        let may_cut_off_work = is_unexpected || self.interrupted_guests().next().is_some();
-        if may_cut_off_work { Severity::Warning } else { Severity::Remark }
+        // Whoever asked for the host may only have paused, which looks like an idle guest.
+        let may_be_pause = self.is_end_of_request()
+            && !waits_long
+            && !matches!(self.prospect(), Prospect::GuestStays(_));
+
+        let may_cut_off_work =
+            self.stopped_guests().any(|guest| may_be_pause || self.may_be_used(guest));
+        if is_unexpected || may_cut_off_work { Severity::Warning } else { Severity::Remark }
     }
 
     /// For how long the status must show the power-off before it is announced.
@@ -312,6 +331,16 @@ fn stops_with(guest: &GuestView, host: &HostView) -> bool {
     let otherwise = guest.rule.as_ref().map(|rule| &rule.otherwise);
     host.guests.contains(&guest.vmid)
         && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
+}
+
+/// Whether `guest` can migrate to a host that it prefers, and that is always on.
+fn has_other_host(guest: &GuestView, status: &Status) -> bool {
+    let is_always_on = |name: &HostName| {
+        status.hosts.iter().any(|host| host.name == *name && host.tier == Some(Tier::Low))
+    };
+
+    guest.rule.as_ref().is_some_and(|rule| rule.prefer.iter().any(is_always_on))
+        && status.forecasts.iter().all(|immobile| immobile.guest != guest.vmid)
 }
 
 /// The limit of the wait for `guest`, if it is due to be announced.

@@ -116,7 +116,7 @@ impl Aftermath<'_> {
                 || is_about_later_wake
                 || is_about_undone_power_off
                 || is_about_lock;
-            // A host that the owner has reset announces its power-off.
+            // A host that the owner has reset or requested announces its power-off.
             !is_further_harm && code != "goes_off"
         });
         alarms
@@ -222,7 +222,9 @@ impl Aftermath<'_> {
 
         let Period { start, end } = self.failure.period;
         let is_hit = overlap(&(start..end + RECOVERED_WITHIN), &self.without.backup_period(1));
-        let is_reported = !additional_warnings(self.with, self.without).is_empty();
+        let is_reported = additional_warnings(self.with, self.without)
+            .iter()
+            .any(|(_, alert)| alert.key.topic.code() != "goes_off");
         (!is_hit || !is_reported).then(|| format!("lost backup: {lost:?}"))
     }
 }

@@ -17,7 +17,7 @@ const SLEEP_AFTER_BACKUP_WITHIN: Duration = Duration::from_mins(10);
 pub const FAILED_BACKUP_CODES: [&str; 2] = ["backup_failed", "backup_lost"];
 
 /// The findings of a run in which nothing goes wrong. Only the first start may warn, of the host
-/// that it finds on.
+/// that it finds on, and the end of a request.
 pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
     let warnings = run
         .recording
@@ -26,6 +26,7 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
         .filter(|(at, alert)| {
             alert.key.topic != AlertTopic::FoundOn || *at > Duration::from_hours(1)
         })
+        .filter(|(at, alert)| !announces_end_of_request(home, *at, alert))
         .map(|(at, alert)| warning(*at, alert, run));
 
     let mut findings = run.failures.clone();
@@ -33,6 +34,13 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
     findings.extend(home.uses.iter().filter_map(|used| interruption(used, run)));
     findings.extend((1..=run.nights).filter_map(|day| lost_backup(day, run)));
     findings
+}
+
+fn announces_end_of_request(home: &Home, at: Duration, alert: &Alert) -> bool {
+    let is_requested = |host: &String| home.uses.iter().any(|used| used.is_requested(host, at));
+    alert.key.topic == AlertTopic::Sleeps
+        && alert.key.guest.is_none()
+        && alert.key.host.as_ref().is_some_and(is_requested)
 }
 
 pub fn warning(at: Duration, alert: &Alert, run: &Run) -> String {
@@ -153,8 +161,9 @@ impl Comparison<'_> {
     fn unexplained_warnings(&self) -> Vec<String> {
         additional_warnings(self.with, self.without)
             .into_iter()
-            .filter(|(_, alert)| {
+            .filter(|(at, alert)| {
                 !self.disturbance.kind.explains(alert.key.topic.code())
+                    && !announces_end_of_request(self.home, *at, alert)
                     && !self.reports_hit_backup(alert)
             })
             .map(|(at, alert)| warning(at, alert, self.with))

@@ -15,6 +15,10 @@ const RENDER: Vmid = Vmid(160);
 const BEGINS: Duration = Duration::from_hours(15);
 /// A person begins to use a guest this long after requesting it or its host.
 const USE_AFTER_REQUEST: Duration = Duration::from_mins(10);
+/// `spot up` without `--for`.
+const LONGEST_REQUEST: Duration = Duration::from_hours(4);
+/// A use is over after 20 quiet minutes, and a backup may hide them.
+const USE_IS_OVER_WITHIN: Duration = Duration::from_hours(1);
 
 /// Times count from the beginning of the story.
 pub type Period = Range<Duration>;
@@ -60,6 +64,8 @@ pub struct Use {
     pub period: Period,
     /// The `spot up` that it needs outside a window.
     pub request: Option<Event>,
+    /// The host that this request keeps on.
+    requested_host: Option<&'static str>,
     load: Value,
 }
 
@@ -72,18 +78,35 @@ impl Use {
                     "bursts": { "every": "4m", "for": "40s" } }),
         ];
         let kinds = if guest == JELLYFIN { loads.len() } else { 1 };
-        Use { guest, period, request: None, load: loads[rng.usize(..kinds)].clone() }
+        Use {
+            guest,
+            period,
+            request: None,
+            requested_host: None,
+            load: loads[rng.usize(..kinds)].clone(),
+        }
     }
 
     /// A use after `spot up` for the guest or its host, which may outlast the lease.
-    fn requested(guest: Vmid, host: &str, at: Duration, rng: &mut Rng) -> Use {
+    fn requested(guest: Vmid, host: &'static str, at: Duration, rng: &mut Rng) -> Use {
         let mut request = if rng.bool() { json!({ "up": host }) } else { json!({ "up": guest }) };
         if let Some(hours) = [None, Some("1h"), Some("2h")][rng.usize(..3)] {
             request["for"] = hours.into();
         }
 
         let period = hours_from(at + USE_AFTER_REQUEST, rng);
-        Use { request: Some((at, request)), ..Use::new(guest, period, rng) }
+        Use {
+            request: Some((at, request)),
+            requested_host: Some(host),
+            ..Use::new(guest, period, rng)
+        }
+    }
+
+    /// Whether its request, or the use that has outlasted it, may be keeping `host` on `at` that time.
+    pub fn is_requested(&self, host: &str, at: Duration) -> bool {
+        let Some((asked, _)) = &self.request else { return false };
+        let end = (*asked + LONGEST_REQUEST).max(self.period.end + USE_IS_OVER_WITHIN);
+        self.requested_host == Some(host) && (*asked..end).contains(&at)
     }
 
     pub fn events(&self) -> impl Iterator<Item = Event> {

@@ -54,6 +54,7 @@ pub async fn restart_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "stop_guest": guest }));
     house.wait(length).await;
     house.happen(json!({ "start_guest": guest }));
+    house.diary().guest_starts.push((host, house.now()));
     Some(())
 }
 

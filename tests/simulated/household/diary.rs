@@ -85,6 +85,8 @@ pub struct Diary {
     pub wanted: Vec<(Host, Period)>,
     /// The same after its power button or a guest's start by hand, whose end is announced.
     pub by_hand: Vec<(Host, Period)>,
+    /// When somebody started a guest on a host by a wake-up packet, or again after a brief stop.
+    pub guest_starts: Vec<(Host, Duration)>,
     /// The `idle` time of a door after each use, and the time of each scrub, resilver or renewal.
     pub held_by_policy: Vec<(Host, Period)>,
     /// When the last lease of each power button ends.

@@ -82,7 +82,10 @@ impl<'h> Visit<'h> {
         let client = pick(random, &["192.168.1.40", "192.168.1.41"]);
         let request: Box<dyn Fn() + 'h> = match app.access {
             Access::OwnAddress | Access::Proxy => Box::new(house.prepare(call(app, client))),
-            Access::Knock => Box::new(|| house.happen(json!({ "knock": app.guest }))),
+            Access::Knock => Box::new(|| {
+                house.diary().guest_starts.push((app.host, house.now()));
+                house.happen(json!({ "knock": app.guest }));
+            }),
             Access::Window => Box::new(|| ()),
         };
         Visit { house, app, request, tries_every: seconds(random.u64(60..240)) }

@@ -12,6 +12,7 @@ use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
 use crate::exceptions::{Count, Exception, SHUT_DOWN_BY_OWNER};
 use crate::hibernation::DESKTOP;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
+use crate::owner::LEASE;
 use crate::periods::{
     NEVER, Period, hours, instant, length, local, minutes, overlap, widened, without,
 };
@@ -473,6 +474,10 @@ impl Judge<'_> {
             return true;
         }
 
+        if warning.code == "goes_off" && self.follows_start_by_person(warning) {
+            return true;
+        }
+
         let has_trouble = self.diary.troubles.iter().any(|trouble| {
             let concerns_quorum = self.home.shape == Shape::Stock
                 && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
@@ -503,6 +508,24 @@ impl Judge<'_> {
         let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
 
         has_trouble || has_harm || foretells || is_at_risk || self.reminds_of_repair(warning)
+    }
+
+    /// Whether a person has asked for the host of a warning or started a guest there, and that
+    /// request still lasts, or a use has kept the host on since.
+    fn follows_start_by_person(&self, warning: &Warning) -> bool {
+        let Some(host) = warning.host else { return false };
+        let is_during =
+            |period: &Period| widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at);
+        let starts = self.diary.guest_starts.iter().filter(|(other, _)| *other == host);
+        let mut requests =
+            starts.map(|(_, at)| *at..*at + LEASE).chain(periods_of(&self.diary.by_hand, host));
+
+        let is_used = periods_of(&self.diary.wanted, host).any(|used| is_during(&used));
+        let up = self.diary.times_up(Subject::Host(host)).find(|up| up.contains(&warning.at));
+        requests.any(|request| {
+            let is_on_since = up.as_ref().is_some_and(|up| up.start < request.end);
+            is_during(&request) || (is_used && is_on_since && request.start < warning.at)
+        })
     }
 
     /// Whether it reminds the owner of the drain for a long repair.

@@ -50,6 +50,8 @@ pub struct ComingSleep {
     pub may_get_vote: bool,
     /// The guests that are in use, and for which the power-off waits if their use goes on.
     pub awaited_guests: Vec<Vmid>,
+    /// One of them runs because a person has requested or started it.
+    pub awaits_requested_guest: bool,
     /// A guest for which it would wait has only just started, and may be in use already.
     pub awaits_measurement: bool,
     /// When the host really goes off. The service fills this in.
@@ -76,6 +78,7 @@ impl ComingSleep {
             verdict,
             may_get_vote: false,
             awaited_guests: Vec::new(),
+            awaits_requested_guest: false,
             awaits_measurement: false,
             forecast: None,
             next_read,
@@ -125,17 +128,27 @@ pub(in crate::plan) fn report(
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
         let may_get_vote = voters_then.contains(&host);
         let waits = !is_next_sleep_overridden(ctx, host);
-        let awaited_guests = awaited_guests(ctx, host)
+        let awaited_guests: Vec<_> = awaited_guests(ctx, host)
             .filter(|guest| waits && use_state(ctx, *guest).is_in_use())
             .map(|guest| guest.vmid)
             .collect();
+        let awaits_requested_guest = awaited_guests.iter().any(|vmid| {
+            let record = ctx.ledger.guest(*vmid);
+            record.is_only_requested() || record.started_manually
+        });
         let awaits_measurement = waits
             && ctx.running_on(host).any(|guest| {
                 waits::delays_sleep(ctx, guest) && awaits_first_measurement(ctx, guest)
             });
         sleeps.insert(
             host.clone(),
-            ComingSleep { may_get_vote, awaited_guests, awaits_measurement, ..sleep },
+            ComingSleep {
+                may_get_vote,
+                awaited_guests,
+                awaits_requested_guest,
+                awaits_measurement,
+                ..sleep
+            },
         );
     }
     sleeps
