@@ -9,6 +9,7 @@ use std::str::FromStr;
 use jiff::civil::{Time, time};
 use schemars::JsonSchema;
 use serde::Serialize;
+use spot_model::quorum::advise::Change;
 use spot_model::{HostName, Vmid};
 
 use super::savings::Tariff;
@@ -55,6 +56,12 @@ impl Answers {
 pub enum VoteChange {
     Votes,
     Qdevice,
+}
+
+impl VoteChange {
+    pub fn of(change: &Change) -> VoteChange {
+        if change.conf.device.is_some() { VoteChange::Qdevice } else { VoteChange::Votes }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

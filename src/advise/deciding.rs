@@ -268,13 +268,13 @@ fn choice_words(choices: &[ChoiceKind]) -> String {
 
 /// The bytes that the always-on host can still take.
 #[derive(Clone)]
-struct RoomOnTarget {
+pub(super) struct RoomOnTarget {
     memory: u64,
     storages: BTreeMap<String, u64>,
 }
 
 impl RoomOnTarget {
-    fn of(home: &Home) -> RoomOnTarget {
+    pub fn of(home: &Home) -> RoomOnTarget {
         let seen = &home.findings.seen;
         let target = choices::target(home);
         let memory = target.and_then(|host| seen.hosts[host].memory);
@@ -291,7 +291,7 @@ impl RoomOnTarget {
     }
 
     /// Reserves the memory and the disk space of a guest, and returns whether it fits.
-    fn reserve(&mut self, home: &Home, vmid: Vmid) -> bool {
+    pub fn reserve(&mut self, home: &Home, vmid: Vmid) -> bool {
         let volumes = home
             .findings
             .seen

@@ -5,7 +5,8 @@
 //! each guest was in use, `week` and `needs` make windows of that, `votes` says which hosts may
 //! sleep, and `deciding` what happens to each guest. `proposal` writes the policy, `whole` puts
 //! these steps together, `summary` tells the result, and `trial` lets the real service run it for a
-//! week on a simulated copy of the cluster.
+//! week on a simulated copy of the cluster. `sleep_offer` finds what would let a host sleep that
+//! the proposal leaves on.
 
 mod answered;
 pub mod answers;
@@ -27,6 +28,7 @@ pub mod roles;
 mod rules;
 mod saved_hours;
 pub mod savings;
+pub mod sleep_offer;
 pub mod summary;
 pub mod time_zone;
 pub mod trial;

@@ -10,6 +10,7 @@ use jiff::tz::TimeZone;
 use spot_model::{
     Answer, BackupJob, Evidence, GuestHistory, HostName, Mac, Observation, Question, Tier, Vmid,
 };
+use spot_planner::facts::input::server_lookups::lookups;
 use spot_planner::facts::input::storage_servers::{Server, StorageServers};
 use spot_planner::ledger::Ledger;
 use spot_policy::Policy;
@@ -26,6 +27,8 @@ use super::time_zone;
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// Long enough to read the configurations of hundreds of guests.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
+/// The time for DNS, or for a storage server to accept a connection.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// What the cluster has answered.
 #[derive(Clone)]
@@ -89,6 +92,7 @@ pub async fn read(
     backend: &mut PveBackend,
     survey: &Survey,
     policy: Option<&Policy>,
+    ledger: &Ledger,
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
     let announce = |sentence: &str| progress(ReadingStep::Sentence(sentence));
@@ -102,6 +106,8 @@ pub async fn read(
     if seen.members().is_empty() {
         return Err(Box::new(seen));
     }
+
+    look_up_servers(backend, &mut seen, policy, ledger).await;
 
     let unanswered = questions.iter().filter_map(|question| seen.gap(question));
     let mut gaps: Vec<String> =
@@ -143,6 +149,34 @@ pub async fn read(
         remote_storages: Vec::new(),
         gaps,
     })
+}
+
+/// Makes the service's lookups for the servers of storages, and adds their results to `seen`.
+async fn look_up_servers(
+    backend: &mut PveBackend,
+    seen: &mut Observation,
+    policy: Option<&Policy>,
+    ledger: &Ledger,
+) {
+    // The address of a name can be contacted only in the second round.
+    for _ in 0..2 {
+        let servers = StorageServers::find(policy, seen, ledger);
+        let open: Vec<_> = lookups(seen, ledger, &servers)
+            .into_iter()
+            .filter(|lookup| !seen.answers.contains_key(lookup))
+            .collect();
+        if open.is_empty() {
+            return;
+        }
+
+        let later = backend.observe_once(&open, LOOKUP_TIMEOUT).await;
+        for lookup in open {
+            if let Some(answer) = later.answers.get(&lookup) {
+                seen.answers.insert(lookup, answer.clone());
+            }
+        }
+        seen.neighbours.extend(later.neighbours);
+    }
 }
 
 /// The questions that leave a gap if they get no answer.
@@ -291,7 +325,7 @@ pub async fn read_simulated(
     let mut backend = PveBackend::new(simulation.transport(), simulation.waker(), clock, endpoints)
         .standalone(standalone)
         .only_reading();
-    read(&mut backend, &survey, policy, progress).await
+    read(&mut backend, &survey, policy, &Ledger::default(), progress).await
 }
 
 /// The member whose history has the fewest gaps: one that is always on, or else the one that has

@@ -12,7 +12,7 @@ use spot_planner::plan::ImmobileGuest;
 use spot_planner::plan::{VoteOutlook, voters_of_proposal};
 use spot_policy::{GuestRule, GuestTraits, Policy};
 
-use super::answers::{ChoiceKind, HostHours, Mover};
+use super::answers::{ChoiceKind, Mover};
 use super::choices::{self, StopRisk, StuckGuest};
 use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
@@ -33,9 +33,6 @@ pub struct AdviceSummary {
     pub replications: Vec<ReplicationConflict>,
     /// What keeps a host on when it should be off, each with the change that would help.
     pub obstacles: Vec<String>,
-    /// Those of the `obstacles` that only name the options which change the lines of guests.
-    #[serde(skip)]
-    pub options_for_guests: Vec<String>,
     /// Several hosts are on for their votes in turn, and their hours are those of a later week.
     #[serde(skip)]
     pub voters_rotate: bool,
@@ -140,7 +137,6 @@ impl AdviceSummary {
             guest: advice.dependencies.server_of(&storage.name),
         });
         let voters = summariser.hours.values().filter(|hours| hours.is_on_for_vote()).count();
-        let (obstacles, options_for_guests) = summariser.obstacles(&guests);
 
         AdviceSummary {
             voters_rotate: voters + advice.votes.off_together > advice.votes.may_sleep.len(),
@@ -148,8 +144,7 @@ impl AdviceSummary {
             storages: storages.collect(),
             doors: advice.doors.clone(),
             replications,
-            obstacles,
-            options_for_guests,
+            obstacles: summariser.obstacles(&guests),
             guests,
         }
     }
@@ -300,7 +295,7 @@ impl Summariser<'_> {
         let starts_on_use = self.door_sentence(vmid);
         let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         let mut lacks_door = false;
-        if fate == GuestFate::Off && !self.hours[host].has_windows() {
+        if fate == GuestFate::Off && self.hours.get(host).is_some_and(|week| !week.has_windows()) {
             sentences.push(format!("`spot up {host}` starts it again."));
         } else if fate == GuestFate::Off && is_irregular && starts_on_use.is_none() {
             sentences.push("It was also used at other hours.".to_owned());
@@ -363,13 +358,6 @@ impl Summariser<'_> {
             Some(forecast) if forecast.stops => {
                 (GuestFate::Off, format!("Shuts down with {host}{when}."))
             }
-            Some(_) if self.stays_for_vote(guest) => (
-                GuestFate::KeepsHostOn,
-                format!(
-                    "Stays on {host}, which the quorum keeps on anyway. If you change the votes, \
-                     spot proposes to move it to {target}."
-                ),
-            ),
             Some(_) => (GuestFate::KeepsHostOn, format!("Keeps {host} on.")),
             None => {
                 let moves = if is_container { "Restarts on" } else { "Migrates live to" };
@@ -400,29 +388,20 @@ impl Summariser<'_> {
         }
     }
 
-    /// All obstacles, and those of them that only name options for guests.
-    fn obstacles(&self, guests: &[GuestSummary]) -> (Vec<String>, Vec<String>) {
-        let mut found: Vec<_> = self.overruled_hours().into_iter().collect();
-        let mut options = Vec::new();
-
+    /// What keeps a host on, and is not changed by a choice.
+    fn obstacles(&self, guests: &[GuestSummary]) -> Vec<String> {
+        let mut found = Vec::new();
         for host in &self.advice.votes.may_sleep {
             if let Some(block) = self.advice.ceph_obstacle(self.home, host) {
                 found.push(format!("{}. To let {host} sleep, {}.", block.sentence, block.remedy));
             }
 
-            let holders: Vec<_> = guests
-                .iter()
-                .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn)
-                .filter_map(|guest| self.advice.guest(guest.vmid))
-                .collect();
-            // A host that the quorum keeps on would not sleep without those guests either.
-            if holders.iter().all(|guest| self.stays_for_vote(guest)) {
-                continue;
-            }
-
-            let remedy = self.remedy_for_blockers(host, &holders);
-            options.extend(remedy.clone().ok());
-            found.push(remedy.unwrap_or_else(|no_remedy| no_remedy));
+            found.extend(
+                guests
+                    .iter()
+                    .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn)
+                    .filter_map(|guest| self.why_no_choice_helps(self.advice.guest(guest.vmid)?)),
+            );
         }
 
         for server in guests.iter().filter(|guest| guest.fate == GuestFate::Off) {
@@ -441,46 +420,11 @@ impl Summariser<'_> {
             }
         }
 
-        (found, options)
+        found
     }
 
-    /// The typed hours that the votes do not allow, if other hours would work. Changes of the votes
-    /// are in [`VoteAdvice`](super::votes::VoteAdvice).
-    fn overruled_hours(&self) -> Option<String> {
-        let votes = &self.advice.votes;
-        let typed: Vec<_> = self
-            .advice
-            .needs
-            .iter()
-            .filter(|host| matches!(host.hours, HostHours::Off { .. }))
-            .collect();
-        let overruled = list(
-            typed
-                .iter()
-                .filter(|host| self.hours.get(&host.name).is_some_and(WeekHours::is_on_for_vote))
-                .map(|host| format!("{} on during {}", host.name, host.hours)),
-        );
-
-        // Hosts do not take turns while HA has guests.
-        let may_take_turns = typed.len() > 1 && !self.home.findings.seen.has_ha_guests();
-        (may_take_turns && !overruled.is_empty()).then(|| {
-            format!(
-                "The quorum keeps {overruled}. {} can take turns if you let them be off at \
-                 different times.",
-                list(&votes.may_sleep)
-            )
-        })
-    }
-
-    /// The options that would let a host sleep that these guests keep on, or why there are none.
-    fn remedy_for_blockers(
-        &self,
-        host: &HostName,
-        holders: &[&StuckGuest],
-    ) -> Result<String, String> {
-        const MILDEST_FIRST: [ChoiceKind; 4] =
-            [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
-
+    /// Why a guest keeps its host on whatever is chosen for it, if it does.
+    fn why_no_choice_helps(&self, guest: &StuckGuest) -> Option<String> {
         let seen = &self.home.findings.seen;
         let always_runs = |user: &Vmid| {
             seen.guests.get(user).is_some_and(|guest| {
@@ -488,40 +432,22 @@ impl Summariser<'_> {
             })
         };
 
-        let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
-        for guest in holders {
-            // A guest is not stopped under one that needs it, whatever its rule says.
-            let user = self.needs.users_of(guest.vmid).find(always_runs);
-            let helps = |kind: &ChoiceKind| {
-                let interrupts = matches!(kind, ChoiceKind::Stop | ChoiceKind::Restart);
-                guest.frees_host_by(*kind) && !(interrupts && user.is_some())
-            };
-            let mildest = MILDEST_FIRST.into_iter().find(helps);
-            if let (None, Some(user)) = (mildest, user) {
-                return Err(format!(
-                    "{host} stays on for {}, because {} needs it all the time.",
-                    self.home.label(guest.vmid),
-                    self.home.label(user)
-                ));
-            }
-
-            match mildest {
-                Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
-                None => {
-                    return Err(format!(
-                        "{host} stays on for {}, which can neither stop nor move. Run that guest \
-                         on another machine.",
-                        self.home.label(guest.vmid)
-                    ));
-                }
-            }
+        // A guest is not stopped under one that needs it, whatever its rule says.
+        let user = self.needs.users_of(guest.vmid).find(always_runs);
+        let helps = |kind: &ChoiceKind| {
+            let interrupts = matches!(kind, ChoiceKind::Stop | ChoiceKind::Restart);
+            guest.frees_host_by(*kind) && !(interrupts && user.is_some())
+        };
+        if guest.possible.iter().any(helps) {
+            return None;
         }
 
-        let options: Vec<_> = changes
-            .iter()
-            .map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")))
-            .collect();
-        let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
-        Ok(format!("{host} stays on for {guests}. It could sleep with `{}`.", options.join(" ")))
+        let stays = format!("{} stays on for {}", guest.host, self.home.label(guest.vmid));
+        Some(match user {
+            Some(user) => {
+                format!("{stays}, because {} needs it all the time.", self.home.label(user))
+            }
+            None => format!("{stays}, which can neither stop nor move."),
+        })
     }
 }

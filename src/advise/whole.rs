@@ -39,7 +39,8 @@ impl WholeAdvice {
         let answers = Answers::default();
         let votes = votes::of(home);
         let dependencies = DeclaredNeeds::of(home, &answers);
-        let (mut guests, stopped_guests) = running_and_stopped(home, &votes, &dependencies);
+        let (mut guests, stopped_guests) =
+            running_and_stopped(home, &votes.may_sleep, &dependencies);
         dependencies.mark_users_of_stopped_guests(&mut guests);
         let needs = needs::of(home, &answers, &choices::moved(&guests));
         let policy = home.policy.clone();
@@ -61,7 +62,8 @@ impl WholeAdvice {
     pub fn proposing(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
         let votes = votes::of(home);
         let mut dependencies = DeclaredNeeds::of(home, answers);
-        let (mut guests, mut stopped_guests) = running_and_stopped(home, &votes, &dependencies);
+        let hosts = hosts_with_choices(home, answers, &votes);
+        let (mut guests, mut stopped_guests) = running_and_stopped(home, &hosts, &dependencies);
 
         // The needs are worked out twice: the choices depend on the hours of each host, and those
         // change when guests are moved away for good.
@@ -155,13 +157,25 @@ impl WholeAdvice {
     }
 }
 
-/// The guests of the hosts that may sleep, each with its possible choices.
+/// The hosts that may sleep, and those for whose guests the owner has chosen something although the
+/// votes must change first.
+fn hosts_with_choices(home: &Home, answers: &Answers, votes: &VoteAdvice) -> Vec<HostName> {
+    let guests = &home.findings.seen.guests;
+    let has_choice = |host: &HostName| {
+        answers.choices.keys().any(|vmid| guests.get(vmid).is_some_and(|guest| guest.host == *host))
+    };
+
+    let sleepers = home.sleepers().into_iter();
+    sleepers.filter(|host| votes.may_sleep.contains(host) || has_choice(host)).cloned().collect()
+}
+
+/// The guests of `hosts`, each with its possible choices.
 fn running_and_stopped(
     home: &Home,
-    votes: &VoteAdvice,
+    hosts: &[HostName],
     dependencies: &DeclaredNeeds,
 ) -> (Vec<StuckGuest>, Vec<StuckGuest>) {
-    let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
+    let mut guests = choices::stuck(home, hosts, &dependencies.needed());
     deciding::find_possible(home, &mut guests);
     guests.into_iter().partition(|guest| !home.is_usually_stopped(guest.vmid))
 }

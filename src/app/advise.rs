@@ -6,6 +6,7 @@
 mod agreement;
 mod asking;
 mod drawing;
+mod offer_line;
 mod options;
 mod present;
 mod quorum_line;
@@ -264,21 +265,23 @@ async fn read_home(
         WriteOption::Absent => usual_file(&config.policies, &revision).ok(),
     };
 
+    // The journal knows the boot times, and where guests belong. The advice also works without it.
+    let journal = Journal::read_only(&connect::journal_path(config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+
     let mut backend =
         connect::backend(config, policy.as_ref(), RealClock::trusted())?.only_reading();
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
     let mut findings =
-        reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading())
+        reading::read(&mut backend, &survey, policy.as_ref(), &ledger, &progress_of_reading())
             .await
             .map_err(|seen| NoResponse(check::why_no_answer(&seen)))?;
     config.machines.describe(&mut findings.seen);
 
-    // The journal knows the boot times, and where guests belong. The advice also works without it.
-    let journal = Journal::read_only(&connect::journal_path(config));
     let setting = Setting {
         here: config.here.clone(),
-        ledger: journal.and_then(|journal| journal.replay()).unwrap_or_default(),
+        ledger,
         doors: config
             .doors
             .iter()
@@ -374,8 +377,8 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
 
     show_unless_json(drawing::next_steps(&console, &next_steps))?;
     if args.output.json {
-        let Consultation { home, review, .. } = consultation;
-        output::json(&json_report(&home, review, policy, next_steps))?;
+        let Consultation { home, answers, review, .. } = consultation;
+        output::json(&json_report(&home, &answers, review, policy, next_steps))?;
     }
     Ok(Exit::Success)
 }
@@ -414,11 +417,19 @@ fn steps_after_proposal(
 
 fn json_report(
     home: &Home,
+    answers: &Answers,
     review: Review,
     policy: Option<PolicyPart>,
     next_steps: Vec<NextStep>,
 ) -> Report {
-    let Review { advice, summary, groups, savings, assumed } = review;
+    let offers: Vec<_> = review
+        .offers
+        .iter()
+        .map(|offer| offer_line::sentence(offer, &review, answers, None))
+        .collect();
+    let Review { advice, mut summary, groups, savings, assumed, .. } = review;
+    summary.obstacles.extend(offers);
+
     Report {
         version: 1,
         cluster: home.findings.seen.cluster.clone(),
@@ -529,7 +540,10 @@ async fn revise(
 
                 match propose(home, &changed) {
                     // Until the owner has made the change, the week stays the same.
-                    Ok((home, advice)) if matches!(line, ScreenLine::Quorum) => {
+                    Ok((home, advice))
+                        if matches!(line, ScreenLine::Quorum)
+                            && current.review.offers.is_empty() =>
+                    {
                         let review = Review { advice, ..current.review };
                         current = Consultation { home, answers: changed, review, ..current };
                     }

@@ -1,5 +1,6 @@
 //! `spot advise` from outside, on a simulated cluster with PVE's defaults and a read-only token.
 
+mod offer;
 mod quorum;
 
 use std::fs;
@@ -124,7 +125,7 @@ fn no_guest_is_moved_away_from_the_storage_of_its_backups() {
     let with_storage = screen_if_on("host1, host2");
     assert!(with_storage.contains("Moves to host1 permanently."), "{with_storage}");
     let without = screen_if_on("host2");
-    assert!(without.contains("Stays on for dns (101)."), "{without}");
+    assert!(without.contains("Stays on for dns (101) (see 4)."), "{without}");
     assert!(!without.contains("would have failed"), "{without}");
 }
 
@@ -473,9 +474,19 @@ tokens:";
     let options = ["--yes", "--choose", "truenas=shutdown", "--needed-by", "truenas=film"];
     let summary = advise(&home, &options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
-    assert!(summary.contains("It could sleep with `--choose 112=shutdown`."), "{summary}");
+    assert!(
+        summary.contains("film (112) are shut down with it") && summary.contains("112=shutdown"),
+        "{summary}"
+    );
 
-    let followed = advise(&home, &[&options[..], &["--choose", "112=shutdown"]].concat());
+    let offered: Vec<_> = summary
+        .split("add `")
+        .nth(1)
+        .and_then(|rest| rest.split('`').next())
+        .expect(&summary)
+        .split(' ')
+        .collect();
+    let followed = advise(&home, &[&options[..], &offered].concat());
     assert!(hours_off(&followed) > 100.0, "{followed:#}");
 }
 
@@ -541,7 +552,7 @@ tokens:";
     let advice = advise(&home, &["--yes", "--choose", "truenas=keep"]).to_string();
 
     assert!(advice.contains("needs it all the time"), "{advice}");
-    assert!(!advice.contains("It could sleep with"), "{advice}");
+    assert!(!advice.contains("host2 could be off"), "{advice}");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover, VoteChange};
 use spot_advise::proposal::Proposal;
+use spot_advise::sleep_offer::{SleepOffer, UntriedOffer};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::{Home, Setting, WholeAdvice, reading};
 use spot_model::{Here, HostName, Vmid};
@@ -274,12 +275,9 @@ fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
 
 #[test]
 #[ignore = "slow; tests/run proposals runs it"]
-fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
+fn hosts_take_turns_only_if_their_hours_differ() {
     let home = AcceptedHome::of(STOCK, off_at_night);
-    let said = home.screen.obstacles.concat();
-    for part in ["keeps host2 on during 01:00-07:00", "at different times"] {
-        assert!(said.contains(part), "{part}: {said}");
-    }
+    assert!(home.screen.hosts[1].is_on_for_vote, "{}", home.screen.hosts[1].sentence);
 
     let in_turns = AcceptedHome::of(STOCK, |home, answers| {
         off_at_night(home, answers);
@@ -423,7 +421,7 @@ fn a_host_that_is_always_on_supplies_the_vote_and_can_sleep_again_later() {
 #[test]
 fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     let home = AcceptedHome::of(HABITS, off("host3", "always"));
-    assert!(home.line(201).starts_with("Stays on host2, which the quorum"), "{}", home.line(201));
+    assert_eq!(home.line(201), "Keeps host2 on. It looks like a DNS server.");
     assert!(home.screen.hosts[1].sentence.ends_with("17:00, but always on for the quorum."));
     assert_eq!(home.screen.obstacles, [""; 0], "no choice for the guest would help");
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
@@ -447,4 +445,71 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     let kept =
         home.again(HABITS, |_, answers| _ = answers.choices.insert(Vmid(201), ChoiceKind::Keep));
     assert!(kept.again(&more_votes, |_, _| ()).line(201).starts_with("Keeps host2 on"));
+}
+
+/// A mini PC, a tower with a NAS, and a gaming host. Each has one vote.
+const TOWER: &str = include_str!("../it/advise/tower.yaml");
+
+/// The offer for `host` on the first screen, and the home whose owner has taken it.
+fn take_offer(world: &str, host: &str) -> (SleepOffer, AcceptedHome) {
+    let taken = std::cell::OnceCell::new();
+    let home = AcceptedHome::of(world, |home, answers| {
+        let shown = WholeAdvice::proposing(home, answers).unwrap();
+        let untried = UntriedOffer::of(home, answers, &shown, &host.into()).expect("an offer");
+        untried.offer.apply(answers);
+        taken.set(untried.offer).unwrap();
+    });
+    (taken.into_inner().unwrap(), home)
+}
+
+#[test]
+fn the_offer_for_a_host_is_all_that_it_needs_to_sleep() {
+    let (offer, home) = take_offer(TOWER, "host2");
+    assert_eq!(
+        offer.conditions,
+        "truenas (210), docker (211) and jellyfin (212) are shut down with it, and you set 3 votes \
+         for host1 (votes 3/1/1)"
+    );
+
+    let more_votes = TOWER.replace("always_on: true", "always_on: true, votes: 3");
+    let changed = home.again(&more_votes, |present, _| {
+        let saved = AdviceSummary::of(present, &WholeAdvice::judging(present), Mover::Spot);
+        assert_eq!(saved.hosts[1].hours, offer.result);
+    });
+    assert_eq!(changed.screen.hosts[1].hours, "off from 22:00 to 17:30");
+}
+
+#[test]
+fn the_offer_moves_a_dns_server_only_if_it_fits() {
+    for (memory, choice) in [(512, ChoiceKind::MoveOnce), (16384, ChoiceKind::Stop)] {
+        let dns = format!(
+            "  - {{ vmid: 213, kind: ct, name: dns, host: host2, memory_mib: {memory}, \
+             disks: [{{ storage: local-lvm }}] }}"
+        );
+        let (offer, _) = take_offer(&format!("{TOWER}{dns}"), "host2");
+        assert_eq!(offer.choices[&Vmid(213)], choice, "{}", offer.conditions);
+    }
+}
+
+#[test]
+fn the_offer_gives_hours_to_a_host_whose_guests_show_no_use() {
+    let quiet: Vec<_> = TOWER.lines().filter(|line| !line.contains("jellyfin")).collect();
+    let (offer, home) = take_offer(&quiet.join("\n"), "host2");
+    assert_eq!(offer.result, "off from 01:00 to 07:00");
+    assert!(home.text.contains("host2-hours"), "{}", home.text);
+}
+
+#[test]
+fn the_offer_for_one_of_two_hosts_is_saved_before_the_qdevice_exists() {
+    let pair: Vec<_> = TOWER.lines().filter(|line| !line.contains("host3")).collect();
+    let (offer, home) = take_offer(&pair.join("\n"), "host2");
+    assert!(offer.vote_change.is_some(), "{}", offer.conditions);
+    assert!(home.line(210).starts_with("Shuts down with host2"), "{}", home.line(210));
+}
+
+#[test]
+fn a_server_that_only_a_connection_reveals_is_found() {
+    // Its name does not give it away.
+    let home = AcceptedHome::of(&TOWER.replace("truenas", "vault"), |_, _| ());
+    assert_eq!(home.screen.storages[0].guest, Some(Vmid(210)));
 }

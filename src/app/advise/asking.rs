@@ -10,6 +10,7 @@ use spot_advise::answers::{
 use spot_advise::choices::{StopRisk, StuckGuest};
 use spot_advise::dependencies::{self, DeclaredNeeds};
 use spot_advise::roles::{EssentialRole, usual_port};
+use spot_advise::sleep_offer::SleepOffer;
 use spot_advise::{Home, doors, needs, prices, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
@@ -141,10 +142,8 @@ impl Interview<'_> {
             ScreenLine::Host(host) => self.change_host(host, review),
             ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
             ScreenLine::Storage(name) => self.change_server(name),
-            ScreenLine::Quorum => {
-                let policy = self.unchangeable_policy;
-                quorum_line::choose(self.prompter, console, self.home, review, self.answers, policy)
-            }
+            ScreenLine::Offer(offer) => self.take_offer(console, offer, review),
+            ScreenLine::Quorum => self.change_quorum(console, review),
             ScreenLine::Qnetd => self.change_qnetd(),
             ScreenLine::Electricity => self.change_electricity(),
         }
@@ -222,6 +221,31 @@ impl Interview<'_> {
         }
         self.answers.hours.insert(host.clone(), chosen);
         Ok(())
+    }
+
+    /// Nothing changes if the owner declines the risk of other votes that the offer needs.
+    fn take_offer(
+        &mut self,
+        console: &Console,
+        offer: &SleepOffer,
+        review: &Review,
+    ) -> anyhow::Result<()> {
+        if offer.vote_change.is_some() && self.answers.vote_change.is_none() {
+            // The menu proposes this change.
+            self.answers.vote_change = offer.vote_change;
+            self.change_quorum(console, review)?;
+            if self.answers.vote_change.is_none() {
+                return Ok(());
+            }
+        }
+
+        offer.apply(self.answers);
+        Ok(())
+    }
+
+    fn change_quorum(&mut self, console: &Console, review: &Review) -> anyhow::Result<()> {
+        let policy = self.unchangeable_policy;
+        quorum_line::choose(self.prompter, console, self.home, review, self.answers, policy)
     }
 
     fn change_electricity(&mut self) -> anyhow::Result<()> {

@@ -26,6 +26,12 @@ pub fn sentence(
     number: Option<usize>,
 ) -> Option<String> {
     let cost = review.savings.cost_of_quorum.as_ref()?;
+    // Then the votes alone would not save that much, and the offer names the rest.
+    let is_offered = review.offers.iter().any(|replayed| replayed.offer.vote_change.is_some());
+    if is_offered && answers.vote_change.is_none() {
+        return None;
+    }
+
     let another = if review.lets_a_host_sleep() { "another" } else { "about" };
     let has_remedy = votes::remedies(home).is_some_and(|remedies| !remedies.changes.is_empty());
     let more = match (answers.vote_change, number) {
@@ -63,13 +69,9 @@ pub fn left_to_do(answers: &Answers) -> Option<String> {
     Some(format!("You must still {what}. `spot quorum --advise` shows the steps again."))
 }
 
-fn kind(change: &Change) -> VoteChange {
-    if change.conf.device.is_some() { VoteChange::Qdevice } else { VoteChange::Votes }
-}
-
 /// The title of an option.
 fn name(change: &Change, remedies: &VoteRemedies) -> String {
-    if kind(change) == VoteChange::Qdevice {
+    if VoteChange::of(change) == VoteChange::Qdevice {
         return "A QDevice on a separate machine".to_owned();
     }
     let raised = change
@@ -85,7 +87,7 @@ fn name(change: &Change, remedies: &VoteRemedies) -> String {
 }
 
 fn explanation(change: &Change) -> String {
-    let what = match kind(change) {
+    let what = match VoteChange::of(change) {
         VoteChange::Votes => format!("You set {}, and need no new hardware.", change.sentence),
         VoteChange::Qdevice => "A machine outside the cluster that is always on, such as a \
                                 Raspberry Pi, casts the missing votes. The saving does not include \
@@ -124,16 +126,18 @@ pub fn choose(
     show(options(console, home, &remedies))?;
     let names = remedies.changes.iter().map(|change| name(change, &remedies));
     let items: Vec<_> = [LEAVE_IT.to_owned()].into_iter().chain(names).collect();
-    let current =
-        remedies.changes.iter().position(|change| Some(kind(change)) == answers.vote_change);
+    let current = remedies
+        .changes
+        .iter()
+        .position(|change| Some(VoteChange::of(change)) == answers.vote_change);
     let chosen =
         prompter.menu("Which do you want?", &items, current.map_or(0, |index| index + 1))?;
 
     let change = chosen.checked_sub(1).map(|index| &remedies.changes[index]);
-    answers.vote_change = change.map(kind);
+    answers.vote_change = change.map(VoteChange::of);
     let Some(change) = change else { return Ok(()) };
 
-    let address = match kind(change) {
+    let address = match VoteChange::of(change) {
         VoteChange::Qdevice => ask_for_address(prompter, home)?,
         VoteChange::Votes => None,
     };

@@ -9,6 +9,7 @@ use serde::Serialize;
 use spot_advise::answers::Answers;
 use spot_advise::prices::{self, GuestGroup};
 use spot_advise::savings::{Tariff, YearlySaving};
+use spot_advise::sleep_offer::{SleepOffer, UntriedOffer};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
 use spot_advise::{Home, WholeAdvice, votes};
@@ -33,6 +34,14 @@ pub struct Review {
     pub groups: Vec<GuestGroup>,
     pub savings: SavingsPart,
     pub assumed: Vec<String>,
+    pub offers: Vec<ReplayedOffer>,
+}
+
+/// An offer under which its host has slept in the simulated week.
+pub struct ReplayedOffer {
+    pub offer: SleepOffer,
+    /// What a year would save in addition.
+    pub saving: YearlySaving,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -115,6 +124,7 @@ impl Review {
             });
 
         Ok(Review {
+            offers: offers(home, answers, &advice, &week).await,
             summary: AdviceSummary::of(home, &advice, answers.mover),
             groups: prices::groups(home, &advice.needs, tariff, &listed),
             savings: SavingsPart { cost_of_quorum, ..SavingsPart::of(week, &home.policy, tariff) },
@@ -127,6 +137,43 @@ impl Review {
     pub fn lets_a_host_sleep(&self) -> bool {
         self.savings.week.hosts.iter().any(|host| counts_as_sleep(host.hours_off))
     }
+}
+
+/// The offer for each host that a proposal has left on in `week`, if a replay shows that it helps.
+async fn offers(
+    home: &Home,
+    answers: &Answers,
+    advice: &WholeAdvice,
+    week: &PlayedWeek,
+) -> Vec<ReplayedOffer> {
+    if advice.proposal.is_none() {
+        return Vec::new();
+    }
+
+    let tariff = &answers.tariff;
+    let saved = |week: &PlayedWeek| total_watt_hours(week, &home.policy, tariff);
+    let mut offers = Vec::new();
+    for host in home.sleepers().into_iter().filter(|host| !has_slept(host, week)) {
+        let Some(untried) = UntriedOffer::of(home, answers, advice, host) else { continue };
+        let title = format!("Replaying them again to see whether {host} could sleep.");
+        let other = match replay(&untried.home, &untried.advice, &title).await {
+            Ok((other, _)) => other,
+            Err(why) => {
+                output::remark(&format!("The sleep of {host} could not be simulated: {why:#}"));
+                continue;
+            }
+        };
+
+        let gain = saved(&other) - saved(week);
+        if has_slept(host, &other) && gain > 0.0 {
+            offers.push(ReplayedOffer { offer: untried.offer, saving: tariff.yearly(gain) });
+        }
+    }
+    offers
+}
+
+fn has_slept(host: &HostName, week: &PlayedWeek) -> bool {
+    week.hosts.iter().any(|played| played.name == *host && counts_as_sleep(played.hours_off))
 }
 
 /// Replays the same week with the same answers, but with votes that keep no host on, and returns

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_advise::answers::{Answers, HostHours};
 use spot_advise::savings::Tariff;
+use spot_advise::sleep_offer::SleepOffer;
 use spot_advise::summary::{GuestFate, GuestSummary};
 use spot_advise::trial::PlayedHost;
 use spot_advise::{Home, STOP_TAG, time_zone, votes};
@@ -11,8 +12,8 @@ use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
-use super::quorum_line;
 use super::review::{QNETD_HINT, Review};
+use super::{offer_line, quorum_line};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, escaped, table};
 
@@ -22,6 +23,7 @@ pub enum ScreenLine {
     Host(HostName),
     Guest(Vmid),
     Storage(String),
+    Offer(SleepOffer),
     Quorum,
     Qnetd,
     Electricity,
@@ -68,6 +70,7 @@ impl AdviceScreen {
 
         screen.add_hosts_and_guests(home, review, answers);
         screen.add_storages(home, review);
+        screen.add_offers(review, answers);
         screen.add_quorum(home, review, answers);
         screen.add_qnetd(home, answers);
         let electricity = electricity(home, &answers.tariff);
@@ -183,27 +186,37 @@ impl AdviceScreen {
         }
     }
 
-    /// Adds the line about the votes, to which the lines of the hosts that they keep on then refer.
+    fn add_offers(&mut self, review: &Review, answers: &Answers) {
+        for replayed in &review.offers {
+            let offer = &replayed.offer;
+            let sentence = offer_line::sentence(replayed, review, answers, self.next_number());
+
+            self.refer_to_next_line(&offer.host);
+            let subject = format!("Let {} sleep", offer.host);
+            self.add(Some(ScreenLine::Offer(offer.clone())), &subject, sentence);
+        }
+    }
+
     fn add_quorum(&mut self, home: &Home, review: &Review, answers: &Answers) {
         let number = self.next_number();
         let Some(sentence) = quorum_line::sentence(home, review, answers, number) else { return };
 
-        let voters: Vec<_> = review
-            .summary
-            .hosts
-            .iter()
-            .filter(|host| host.is_on_for_vote)
-            .map(|host| &host.name)
-            .collect();
+        for host in review.summary.hosts.iter().filter(|host| host.is_on_for_vote) {
+            if review.offers.iter().all(|replayed| replayed.offer.host != host.name) {
+                self.refer_to_next_line(&host.name);
+            }
+        }
+        self.add(Some(ScreenLine::Quorum), "Quorum", sentence);
+    }
+
+    /// Ends the line of `host` with the number of the line that is added next.
+    fn refer_to_next_line(&mut self, host: &HostName) {
+        let Some(number) = self.next_number() else { return };
         for row in &mut self.rows {
-            if let (Some(ScreenLine::Host(host)), Some(number)) = (&row.line, number)
-                && voters.contains(&host)
-            {
+            if matches!(&row.line, Some(ScreenLine::Host(other)) if other == host) {
                 row.sentence = format!("{} (see {number}).", row.sentence.trim_end_matches('.'));
             }
         }
-
-        self.add(Some(ScreenLine::Quorum), "Quorum", sentence);
     }
 
     /// Shows where the QDevice runs, if that has been asked.
@@ -313,7 +326,6 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
     let advice = &review.advice;
     let mut remarks = review.summary.obstacles.clone();
     if numbers == LineNumbers::Shown {
-        remarks.retain(|remark| !review.summary.options_for_guests.contains(remark));
         remarks.extend(emptied_hosts_remark(review));
     }
 
@@ -339,8 +351,9 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
                 .to_owned(),
         );
     }
-    if advice.votes.may_sleep.is_empty() && review.savings.cost_of_quorum.is_none() {
-        remarks.extend(advice.votes.sentences.iter().cloned());
+    let has_remedy = review.savings.cost_of_quorum.is_some() || !review.offers.is_empty();
+    if advice.votes.may_sleep.is_empty() && !has_remedy {
+        remarks.extend(advice.votes.sentences.first().cloned());
     }
     remarks.extend(spare_vote_remark(home));
     remarks.extend(review.summary.replications.iter().map(|conflict| {
@@ -392,22 +405,13 @@ fn spare_vote_remark(home: &Home) -> Option<String> {
 fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let week = &review.savings.week;
     let mut remarks = Vec::new();
-    let is_always_needed = !review.lets_a_host_sleep() && review.savings.cost_of_quorum.is_none();
     let can_sleep = |host: &&PlayedHost| {
         review.summary.hosts.iter().any(|summary| summary.name == host.name && summary.can_sleep)
     };
-    for PlayedHost { name: host, blocked_by, hours_off, .. } in week.hosts.iter().filter(can_sleep)
-    {
-        match blocked_by {
-            Some(block) => remarks.push(format!(
-                "{host} stayed on longest for this reason: {}.",
-                console.localised(block)
-            )),
-            None if *hours_off == 0.0 && is_always_needed => remarks.push(format!(
-                "{host} is needed at all hours. `--off {host}=01:00-07:00` gives it hours in which \
-                 it may be off."
-            )),
-            None => {}
+    for PlayedHost { name: host, blocked_by, .. } in week.hosts.iter().filter(can_sleep) {
+        if let Some(block) = blocked_by {
+            let block = console.localised(block);
+            remarks.push(format!("{host} stayed on longest for this reason: {block}."));
         }
     }
 
