@@ -681,6 +681,34 @@ fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
     }
 }
 
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn the_guest_that_prevents_the_test_of_a_nas_host_is_named() {
+    let tank = "zfspool }, { name: tank, kind: nfs, shared: true, served_by_guest: 201 }]";
+    let world = WORLD_WITH_GUESTS
+        .replace("zfspool }]", tank)
+        .replace("name: router", "name: truenas")
+        .replace("    disks: [{ storage: local-zfs }]", "    disks: [{ storage: tank }]")
+        .replace(
+            "/nodes/host3:",
+            "/nodes/host2: [Sys.Audit, Sys.PowerMgmt]\n        /nodes/host3:",
+        );
+    let host = Host::of(&world);
+    host.setup(&["--connect=yes", "--accept=no"]);
+    let policy = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3: { tier: medium, mac: 'a8:a1:59:00:00:03' }
+guests: [{ match: { any: true }, otherwise: shutdown }]
+";
+    host.home.write(POLICY_FILE, policy);
+
+    let (_, said, _) = host.setup(&["--yes", "--test-wake=no", "--arm=no"]);
+    assert!(said.contains("host2 cannot be tested now"), "{said}");
+    assert!(said.contains("Shut down desktop (301) until the test is over"), "{said}");
+}
+
 /// A setup that waits for the test wake of host2, which a long backup blocks.
 fn waiting_for_a_test_wake() -> (Host, Talking) {
     let task = "task: { host: host2, kind: vzdump, for: 12h }";

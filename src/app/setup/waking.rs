@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about, list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::{CommandState, CommandView, CommandWant, OutcomeCode};
+use spot_planner::status::{
+    CommandState, CommandView, CommandWant, GuestView, OutcomeCode, Status,
+};
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
@@ -65,7 +67,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                     "{host} is not tested, because its network card will probably not wake it."
                 ))?;
             } else if self.is_free_for_test(&config, &host).await? {
-                tests.extend(preview(&config, &host).await?);
+                tests.extend(self.preview(&config, &host).await?);
             }
         }
 
@@ -80,7 +82,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         for shown in &tests {
             let host = &shown.effect.host;
             // Since the question, guests may have been started or moved, or the mains have failed.
-            let Some(test) = preview(&config, host).await? else { continue };
+            let Some(test) = self.preview(&config, host).await? else { continue };
             let has_changed = interrupted(&test).any(|guest| !agreed.contains(&guest))
                 || test.warnings.iter().any(|warning| !shown.warnings.contains(warning));
             if !has_changed || self.agrees_to_test(&[test])? {
@@ -234,31 +236,73 @@ impl<S: LocalSystem> Setup<'_, S> {
             "Test now? If you answer no, you can run the test later.",
         )
     }
+
+    /// What a test wake would do; `None`, with the reason printed, if it cannot succeed.
+    async fn preview(
+        &self,
+        config: &Config,
+        host: &HostName,
+    ) -> anyhow::Result<Option<TestWakePreview>> {
+        let test = Command::TestWake { host: host.clone() };
+        let send = async |command: Command, is_confirmed: bool| {
+            let confirmed = if is_confirmed { Confirmed::Yes } else { Confirmed::No };
+            submit(config, command, confirmed).await
+        };
+
+        let Some(shown) = command::preview_test_wake(host, &send).await? else {
+            if let CommandReply::Refused { sentence, remedy } =
+                submit(config, Command::Preview { of: Box::new(test) }, Confirmed::No).await?
+            {
+                say_with_local_times(&format!(
+                    "{host} cannot be tested now: {sentence}; {remedy}."
+                ))?;
+            }
+            return Ok(None);
+        };
+
+        let effect = &shown.effect;
+        let staying = effect.guests.iter().filter(|guest| guest.outcome == OutcomeCode::Stays);
+        let staying: Vec<Vmid> = staying.map(|guest| guest.guest).collect();
+        if staying.is_empty() {
+            return Ok(Some(shown));
+        }
+
+        say(&what_to_stop(&self.status().await?, host, &staying).unwrap_or_else(|| {
+        format!(
+            "{host} cannot be tested now: {}. Shut down the guests that would keep running, and \
+             run `spot setup` again.",
+            effect.sentences().join("; ")
+        )
+    }))?;
+        Ok(None)
+    }
 }
 
-/// What a test wake would do; `None`, with the reason printed, if it cannot succeed.
-async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<TestWakePreview>> {
-    let test = Command::TestWake { host: host.clone() };
-    let send = async |command: Command, is_confirmed: bool| {
-        let confirmed = if is_confirmed { Confirmed::Yes } else { Confirmed::No };
-        submit(config, command, confirmed).await
+/// Which guests must be shut down for the test of `host`, if guests of other hosts need some of
+/// those that are `staying` there.
+fn what_to_stop(status: &Status, host: &HostName, staying: &[Vmid]) -> Option<String> {
+    let label = |guest: &GuestView| match &guest.name {
+        Some(name) => format!("{name} ({})", guest.vmid),
+        None => format!("guest {}", guest.vmid),
     };
-
-    let Some(shown) = command::preview_test_wake(host, &send).await? else {
-        if let CommandReply::Refused { sentence, remedy } =
-            submit(config, Command::Preview { of: Box::new(test) }, Confirmed::No).await?
-        {
-            say_with_local_times(&format!("{host} cannot be tested now: {sentence}; {remedy}."))?;
-        }
-        return Ok(None);
+    let servers = || {
+        status
+            .guests
+            .iter()
+            .filter(|guest| staying.contains(&guest.vmid) && !guest.needed_by.is_empty())
     };
+    let users = status.guests.iter().filter(|guest| {
+        guest.host != *host && servers().any(|server| server.needed_by.contains(&guest.vmid))
+    });
 
-    let effect = &shown.effect;
-    if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
-        say(&format!("{host} cannot be tested now: {}.", effect.sentences().join("; ")))?;
-        return Ok(None);
-    }
-    Ok(Some(shown))
+    let users = list(users.map(label));
+    (!users.is_empty()).then(|| {
+        format!(
+            "{host} cannot be tested now, because guests on other hosts need {}. Shut down {users} \
+             until the test is over, and run `spot setup` again.",
+            list(servers().map(label))
+        )
+    })
 }
 
 /// Prints a sentence of the service, whose times are in RFC 3339.

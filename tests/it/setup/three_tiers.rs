@@ -80,10 +80,10 @@ fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
     after.setup(&["--connect=yes", "--accept=no"]);
     after.home.write(POLICY_FILE, &policy);
 
-    // The third line of the menu ends the setup.
-    let (code, said, _) = typed(&after, &[], &["3"]);
-    assert!(code == 0 && said.contains("1. Guests: see the proposal that lets host2"), "{said}");
-    let saving = kwh_after("you save about ", &said);
+    // The second line of the menu ends the setup.
+    let (code, said, _) = typed(&after, &[], &["2"]);
+    assert!(code == 0 && !said.contains("Guests: see the proposal"), "{said}");
+    let saving = kwh_after("Your policy saves about ", &said);
     assert!((saving - promised).abs() < 0.02 * promised, "{promised} kWh were promised: {said}");
 
     after.home.write(POLICY_FILE, &policy.replace(qnetd, ""));
