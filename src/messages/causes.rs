@@ -89,9 +89,4 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("without_mounts", "guest {guest} will lack {mounts} if that path does not exist on {to}", ""),
-    (
-        "remedy/stuck_on_voter",
-        "give guest {guest} a rule with `otherwise: shutdown`, or move it yourself",
-        "",
-    ),
 ];

@@ -12,6 +12,7 @@ mod mounts;
 mod pve_messages;
 mod requests;
 mod scene;
+mod staying_guests;
 mod terminal;
 mod time_off;
 mod times;

@@ -776,7 +776,6 @@ not_played:
   blocked started_in_drain: it is no block; the story a-guest-started-on-a-drained-host-is-explained carries it out
   blocked signal_unread: its line ends only the warning; the story an-inverter-sleeps-every-night carries it out
   causes remedy/name_server: it is no block, and the owner must find the server first
-  causes remedy/stuck_on_voter: it is part of a warning, and of no block
   blocked ha_no_spare_vote: the warning outlasts a lease on purpose; tests/it/sentences.rs tries the spare vote
   blocked obstacle/no_restart_ha: both lines are needed together; the story an-ha-container-whose-rule-says-shutdown sets them
   # These change neither a policy nor anything by a command of spot.

@@ -181,9 +181,8 @@ fn outlook(view: &HostView, status: &Status) -> String {
         return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
         let fix = status
-            .guests_without_rule(view)
-            .next()
-            .map(|(_, remedy)| format!(" {}.", with_capital(remedy)))
+            .remedy_for_staying_guests(view)
+            .map(|remedy| format!(" {}.", with_capital(&remedy)))
             .unwrap_or_default();
         return format!("{}.{fix}", carrier.sentence);
     }

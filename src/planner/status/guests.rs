@@ -11,6 +11,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Tier, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
+use super::night::CarrierView;
 use crate::detect::really_runs;
 use crate::facts::GuestPhase;
 use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
@@ -191,6 +192,9 @@ pub struct ImmobileGuestView {
     /// The shortest fix; absent unless it keeps its host on because it has no rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remedy: Option<String>,
+    /// Set if it keeps its host on for another cause than a missing rule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keeps_on: Option<CarrierView>,
     /// Whether it goes on running where it is. Only the service itself reads this.
     #[serde(skip)]
     pub stays: bool,
@@ -205,6 +209,9 @@ impl From<&ImmobileGuest> for ImmobileGuestView {
             then: forecast.consequence.clone(),
             sentence: forecast.sentence(),
             remedy: forecast.remedy.clone(),
+            keeps_on: forecast.other_cause.as_ref().map(|cause| {
+                CarrierView::of_guest(&forecast.host, forecast.guest, &cause.why, &cause.remedy)
+            }),
             stays: !forecast.stops,
         }
     }

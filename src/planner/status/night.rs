@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, list, phrase};
+use spot_messages::{BlockCode, ReasonCode, list, phrase};
 use spot_model::{HostName, Tier, Vmid};
 use spot_policy::GuestTraits;
 
@@ -23,6 +23,16 @@ pub struct CarrierView {
 }
 
 impl CarrierView {
+    /// One guest that keeps `host` on. `why` has no subject.
+    pub(super) fn of_guest(host: &HostName, guest: Vmid, why: &str, remedy: &str) -> CarrierView {
+        CarrierView {
+            host: host.clone(),
+            guests: vec![guest],
+            sentence: format!("guest {guest} keeps {host} on, because it {why}"),
+            remedy: remedy.to_owned(),
+        }
+    }
+
     pub(super) fn of(
         Carrier { host, carries, obstacle }: &Carrier,
         inputs: &StatusInputs<'_>,
@@ -59,28 +69,61 @@ impl Status {
             .filter_map(|forecast| Some((forecast, forecast.remedy.as_deref()?)))
     }
 
+    /// The guests that keep `host` on for another cause than a missing rule.
+    fn other_causes<'s>(&'s self, host: &'s HostView) -> impl Iterator<Item = &'s CarrierView> {
+        self.forecasts
+            .iter()
+            .filter_map(|forecast| forecast.keeps_on.as_ref())
+            .filter(|cause| cause.host == host.name && host.switchable())
+    }
+
+    /// One line that names every guest that keeps `host` on, for screens without room for the
+    /// remedy of each. `None` if tags would do, or if the reason of the host names its only such
+    /// guest.
+    pub fn all_staying_guests(&self, host: &HostView) -> Option<String> {
+        let mut guests: Vec<Vmid> =
+            self.other_causes(host).flat_map(|cause| &cause.guests).copied().collect();
+        if guests.is_empty() {
+            return None;
+        }
+        guests.extend(self.guests_without_rule(host).map(|(forecast, _)| forecast.guest));
+        guests.sort();
+
+        let is_on_for_vote = host.why().is_some_and(|reason| reason.code == ReasonCode::Votes);
+        let subject = match guests[..] {
+            [_] if !is_on_for_vote => return None,
+            [only] => format!("guest {only} keeps"),
+            _ => format!("guests {} keep", list(&guests)),
+        };
+        let name = &host.name;
+        Some(format!("{subject} {name} on; `spot why {name}` shows what would let it sleep"))
+    }
+
+    /// The short remedy for the guests that keep `host` on.
+    pub fn remedy_for_staying_guests(&self, host: &HostView) -> Option<String> {
+        self.all_staying_guests(host)
+            .or_else(|| self.guests_without_rule(host).next().map(|(_, remedy)| remedy.to_owned()))
+    }
+
     /// Why guests keep `host` on after all its other reasons, apart from what a block or a problem
     /// says already.
     pub fn staying_guests(&self, host: &HostView) -> Vec<CarrierView> {
-        let mut causes: Vec<CarrierView> = self
-            .guests_without_rule(host)
-            .filter(|(forecast, _)| !self.reports_staying(forecast.guest))
-            .map(|(ImmobileGuestView { guest, host, why, .. }, remedy)| CarrierView {
-                host: host.clone(),
-                guests: vec![*guest],
-                sentence: format!("guest {guest} keeps {host} on, because it {why}"),
-                remedy: remedy.to_owned(),
-            })
-            .collect();
+        let without_rule = self.guests_without_rule(host).map(|(forecast, remedy)| {
+            CarrierView::of_guest(&host.name, forecast.guest, &forecast.why, remedy)
+        });
+        // The outlook for the night comes before the other causes, because its remedy is more exact.
+        let at_night = self.night.iter().filter(|carrier| carrier.host == host.name);
 
-        let is_named = |guest: &Vmid| {
-            self.reports_staying(*guest) || causes.iter().any(|cause| cause.guests.contains(guest))
-        };
-        let others = self
-            .night
-            .iter()
-            .find(|carrier| carrier.host == host.name && !carrier.guests.iter().all(is_named));
-        causes.extend(others.cloned());
+        let mut causes: Vec<CarrierView> = Vec::new();
+        for cause in without_rule.chain(at_night.chain(self.other_causes(host)).cloned()) {
+            let is_named = |guest: &Vmid| {
+                self.reports_staying(*guest)
+                    || causes.iter().any(|named| named.guests.contains(guest))
+            };
+            if !cause.guests.iter().all(is_named) {
+                causes.push(cause);
+            }
+        }
         causes
     }
 
@@ -89,7 +132,9 @@ impl Status {
     pub fn reports_staying(&self, guest: Vmid) -> bool {
         let blocks = self.holds.iter().map(|block| (&block.code, block.guest));
         let problems = self.problems.iter().map(|problem| (&problem.code, problem.guest));
-        blocks.chain(problems).any(|about| about == (&BlockCode::GuestStays, Some(guest)))
+        blocks.chain(problems).any(|(code, about)| {
+            matches!(code, BlockCode::GuestStays | BlockCode::GuestNeeded) && about == Some(guest)
+        })
     }
 }
 

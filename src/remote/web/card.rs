@@ -51,7 +51,7 @@ fn card(
     let body = html! {
         @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (if_idle.unwrap_or_else(|| why(ctx, host))) }
-        @if let Some((_, remedy)) = ctx.status().guests_without_rule(host).next() {
+        @if let Some(remedy) = ctx.status().remedy_for_staying_guests(host) {
             div.small { (ctx.remedy(&remedy.into())) }
         }
     };

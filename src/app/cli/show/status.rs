@@ -234,11 +234,7 @@ fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String
         let block =
             host.main_block().filter(|block| block.place(Some(host), problems) == BlockPlace::Host);
         let of_commands = instructions_to_end(host).map(|reason| &reason.remedy);
-        let of_guests: Vec<Text> = status
-            .guests_without_rule(host)
-            .filter(|(forecast, _)| !status.reports_staying(forecast.guest))
-            .map(|(_, remedy)| remedy.into())
-            .collect();
+        let of_guests = remedies_for_guests(status, host);
         let to_add = how_to_add(status, host);
         let of_block = block.map(|block| &block.remedy).into_iter();
         let remedies = of_block.chain(of_commands).chain(&of_guests).chain(&to_add);
@@ -249,6 +245,22 @@ fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String
 
     rows.dedup();
     section(console, "WHAT YOU CAN DO", &table(console, &rows))
+}
+
+/// The remedies for the guests that keep `host` on, unless a block or a problem has them already.
+fn remedies_for_guests(status: &Status, host: &HostView) -> Vec<Text> {
+    if status.staying_guests(host).is_empty() {
+        return Vec::new();
+    }
+    if let Some(all) = status.all_staying_guests(host) {
+        return vec![all.into()];
+    }
+
+    status
+        .guests_without_rule(host)
+        .filter(|(forecast, _)| !status.reports_staying(forecast.guest))
+        .map(|(_, remedy)| remedy.into())
+        .collect()
 }
 
 /// The guests of each host.

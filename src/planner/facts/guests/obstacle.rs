@@ -195,15 +195,21 @@ pub fn with_missing_rule_remedy(facts: &Facts<'_>, guest: Guest<'_>, obstacle: B
     let Some(shutdown) = missing_rule_remedy(facts.policy, guest) else { return obstacle };
 
     let is_tied_to_host = guest.facts(facts.seen).is_some_and(|config| {
-        config.devices.iter().any(|device| device.prevents_migration)
-            || config.local.iter().any(|volume| {
-                volume.kind == VolumeKind::Mount
-                    || volume_obstacle_by_rule(guest, config, volume).is_some()
-            })
+        uses_hardware_of_host(config)
+            || config
+                .local
+                .iter()
+                .any(|volume| volume_obstacle_by_rule(guest, config, volume).is_some())
     });
     let remedy =
         if is_tied_to_host { shutdown } else { format!("{}; or, {shutdown}", obstacle.remedy) };
     obstacle.remedy(remedy)
+}
+
+/// Whether a guest has a device or a path of its host, which no migration takes along.
+pub fn uses_hardware_of_host(config: &GuestConfiguration) -> bool {
+    config.devices.iter().any(|device| device.prevents_migration)
+        || config.local.iter().any(|volume| volume.kind == VolumeKind::Mount)
 }
 
 /// The remedy for a guest that its own rule keeps on its host.

@@ -16,6 +16,7 @@ use super::inhibit::served::{hosts_that_need_mount, storage_user, storages_are_r
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
+use crate::facts::guests::obstacle::uses_hardware_of_host;
 use crate::facts::input::host_mounts;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
@@ -96,8 +97,7 @@ fn needed_by(
     match interruption {
         Interruption::Restart => blocked.intrinsic(),
         Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => {
-            let remedy = phrase!(CAUSES, "remedy/needed", user = user.vmid, vmid = guest.vmid);
-            blocked.remedy(remedy).lasting()
+            blocked.remedy(remedy_for_need(ctx, guest, user.vmid)).lasting()
         }
         Interruption::Drain | Interruption::Shutdown => blocked.temporary(),
     }
@@ -105,13 +105,28 @@ fn needed_by(
 
 /// What `user` needs `server` for, as the rest of a sentence about `server`.
 pub fn why_needed(ctx: &PlanContext<'_>, server: Guest<'_>, user: Vmid) -> String {
-    let used = ctx.guest(user).and_then(|user| ctx.storages_of(user));
-    let mut served = ctx.storage_servers.in_guest(server.vmid);
-    match served.find(|name| used.as_ref().is_some_and(|used| used.in_use.contains(name.as_str())))
-    {
+    match used_storage(ctx, server, user) {
         Some(storage) => phrase!(CAUSES, "needed/disk", storage, user),
         None => phrase!(CAUSES, "needed/guest", user),
     }
+}
+
+/// What would let the host of `server` sleep although `user` goes on running elsewhere. A server
+/// with a device or a directory of its host cannot run on another one.
+pub fn remedy_for_need(ctx: &PlanContext<'_>, server: Guest<'_>, user: Vmid) -> String {
+    if !server.facts(ctx.seen).is_some_and(uses_hardware_of_host) {
+        phrase!(CAUSES, "remedy/needed", user, vmid = server.vmid)
+    } else if used_storage(ctx, server, user).is_some() {
+        format!("stop guest {user}, or move its disks to another storage")
+    } else {
+        format!("stop guest {user}")
+    }
+}
+
+/// A storage of `server` that `user` uses.
+fn used_storage<'c>(ctx: &'c PlanContext<'_>, server: Guest<'_>, user: Vmid) -> Option<&'c String> {
+    let used = ctx.storages_of(ctx.guest(user)?)?;
+    ctx.storage_servers.in_guest(server.vmid).find(|name| used.in_use.contains(name.as_str()))
 }
 
 /// Waits for the storages of PVE, and for the network cards of `guest` if it may be a server that

@@ -34,7 +34,7 @@ use self::otherwise::{
 pub use self::otherwise::{block_for_obstacle, departure_without_target, may_stop};
 use self::targets::{PlacementGoal, assign_targets};
 use super::capacity::{Candidate, Reservations};
-use crate::facts::guests::obstacle::{missing_rule_remedy, stop_remedy, would_shutdown_help};
+use crate::facts::guests::obstacle::{missing_rule_remedy, stop_remedy};
 use crate::facts::priority::outage;
 use crate::facts::{Blocked, Blocker, Guest, GuestPhase, PlanResult};
 use crate::ledger::{AttemptKind, NotMoved, StopCause};
@@ -182,13 +182,8 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
         Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays => block,
         // A lock or a missing answer hides the obstacle for now.
         Ok(_) | Err(_) => {
-            let remedy = if let Some(remedy) = missing_rule_remedy(ctx.policy, guest) {
-                remedy
-            } else if would_shutdown_help(guest) {
-                phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid)
-            } else {
-                stop_remedy(guest)
-            };
+            let remedy =
+                missing_rule_remedy(ctx.policy, guest).unwrap_or_else(|| stop_remedy(guest));
             keeps_host_on(guest, "it cannot move, and no rule allows spot to stop it", remedy)
         }
     }

@@ -13,7 +13,7 @@ use super::evacuation::{intrinsic_obstacle, may_stop};
 use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::plan::constraints::migratable::may_ever_go;
-use crate::plan::constraints::needed::{serves_disks, why_needed};
+use crate::plan::constraints::needed::{remedy_for_need, serves_disks, why_needed};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 
@@ -93,7 +93,7 @@ pub fn lasting_need(
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
 
     let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
-        (why_needed(ctx, needed, user), phrase!(CAUSES, "remedy/needed", user, vmid))
+        (why_needed(ctx, needed, user), remedy_for_need(ctx, needed, user))
     } else {
         let (storage, by) =
             mounts_of_guest(ctx, needed).into_iter().find(|(_, by)| stays_on(by))?;

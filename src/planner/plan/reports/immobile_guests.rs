@@ -10,8 +10,10 @@ use std::time::Duration;
 use spot_messages::with_capital;
 use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Vmid};
 
-use crate::facts::guests::obstacle::{may_restart, missing_rule_remedy, would_shutdown_help};
-use crate::facts::{Blocker, Guest, PlanResult};
+use crate::facts::guests::obstacle::{
+    may_restart, missing_rule_remedy, stop_remedy, would_shutdown_help,
+};
+use crate::facts::{Blocked, Blocker, Guest, PlanResult};
 use crate::ledger::NotMoved;
 use crate::plan::constraints::migratable::has_started_since_last_read;
 use crate::plan::constraints::rules::fallback_hosts;
@@ -44,6 +46,32 @@ pub struct ImmobileGuest {
     pub keeps_host_on: bool,
     /// The shortest fix, if it keeps its host on only because it has no rule.
     pub remedy: Option<String>,
+    /// Set if it keeps its host on for another cause, and has no windows that end that.
+    pub other_cause: Option<StayCause>,
+}
+
+/// Why a guest keeps its host on, and what would change that.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StayCause {
+    /// Without a subject: `has a PCI device (hostpci0)`.
+    pub why: String,
+    pub remedy: String,
+}
+
+impl StayCause {
+    /// `need` is what depends on the guest. That comes first, because no rule overrides it.
+    fn of(guest: Guest<'_>, why: &NotMoved, need: Option<&Blocked>) -> StayCause {
+        if let Some(need) = need {
+            return StayCause { why: need.sentence.clone(), remedy: need.remedy.to_string() };
+        }
+
+        let remedy = if would_shutdown_help(guest) {
+            stop_remedy(guest)
+        } else {
+            format!("stop guest {}", guest.vmid)
+        };
+        StayCause { why: why.to_string(), remedy }
+    }
 }
 
 impl ImmobileGuest {
@@ -125,6 +153,8 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
         matches!(fate, Fate::KeepsHostOn | Fate::KeptRunningByHa) || (stops && need.is_some());
     let remedy =
         if host_sleeps && need.is_none() { missing_rule_remedy(ctx.policy, guest) } else { None };
+    let other_cause = (keeps_host_on && remedy.is_none() && !guest.has_schedule())
+        .then(|| StayCause::of(guest, &why, need.as_ref()));
     let consequence = match need {
         Some(need) if stops => format!("keeps {host} on while it {}", need.sentence),
         Some(_) | None => fate.words(&host),
@@ -139,6 +169,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<ImmobileGues
         stops,
         keeps_host_on,
         remedy,
+        other_cause,
     })
 }
 
