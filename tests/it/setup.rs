@@ -700,7 +700,9 @@ hosts:
   host1: { tier: low }
   host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
   host3: { tier: medium, mac: 'a8:a1:59:00:00:03' }
-guests: [{ match: { any: true }, otherwise: shutdown }]
+guests:
+  - { match: { name: truenas }, otherwise: shutdown, serves: tank }
+  - { match: { any: true }, otherwise: shutdown }
 ";
     host.home.write(POLICY_FILE, policy);
 

@@ -77,6 +77,11 @@ impl Status {
             .filter(|cause| cause.host == host.name && host.switchable())
     }
 
+    /// Whether a guest keeps `host` on, whatever room the other hosts have.
+    pub fn has_staying_guest(&self, host: &HostView) -> bool {
+        self.guests_without_rule(host).next().is_some() || self.other_causes(host).next().is_some()
+    }
+
     /// One line that names every guest that keeps `host` on, for screens without room for the
     /// remedy of each. `None` if tags would do, or if the reason of the host names its only such
     /// guest.
@@ -90,13 +95,14 @@ impl Status {
         guests.sort();
 
         let is_on_for_vote = host.why().is_some_and(|reason| reason.code == ReasonCode::Votes);
-        let subject = match guests[..] {
-            [_] if !is_on_for_vote => return None,
-            [only] => format!("guest {only} keeps"),
-            _ => format!("guests {} keep", list(&guests)),
+        let keep = match guests.len() {
+            1 if !is_on_for_vote => return None,
+            1 => "keeps",
+            _ => "keep",
         };
+        let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
         let name = &host.name;
-        Some(format!("{subject} {name} on; `spot why {name}` shows what would let it sleep"))
+        Some(format!("{guests} {keep} {name} on; `spot why {name}` shows what would let it sleep"))
     }
 
     /// The short remedy for the guests that keep `host` on.

@@ -1,4 +1,5 @@
-//! No host goes off unannounced. Stories expect only warnings, so the remarks are checked here.
+//! No host goes off unannounced. Stories cannot expect remarks or count announcements, so that is
+//! checked here.
 
 use super::{exit_and_output, spot};
 
@@ -27,7 +28,7 @@ fn the_end_of_use_is_announced_but_a_short_pause_is_not() {
     // The pause from 21:10 lasts for 15 of the 20 quiet minutes, and the one from 21:40 for seven.
     let ends: Vec<_> = sent
         .iter()
-        .map(|message| message.strip_prefix("(remark) host3 will be powered off at "))
+        .map(|message| message.strip_prefix("(warning) host3 will be powered off at "))
         .map(|rest| rest.map(|rest| &rest[..5]))
         .collect();
     assert_eq!(ends, [Some("21:30"), Some("22:20")], "{sent:?}");

@@ -261,7 +261,7 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
             remedies
                 .push(format!("{or}let spot turn it off by itself from then on: {test}").into());
         }
-        _ if is_wanted_on && status.guests_without_rule(host).next().is_some() => {
+        _ if is_wanted_on && status.has_staying_guest(host) => {
             // No command turns it off before these guests, listed with their remedies, can stop.
             remedies.clear();
         }
