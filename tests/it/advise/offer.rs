@@ -15,7 +15,8 @@ fn kwh_after(words: &str, said: &str) -> f64 {
 #[ignore = "slow; tests/run advise runs it"]
 fn one_line_decides_every_guest_and_leads_to_the_steps_for_the_votes() {
     let home = Home::without_policy(TOWER, SPEED);
-    let (code, out, err) = typed(&home, &["8", "", "", ""]);
+    // The first line confirms the server of the storage.
+    let (code, out, err) = typed(&home, &["", "8", "", "", ""]);
     assert_eq!(code, 0, "{out}{err}");
 
     let (before, after) = out.split_once("set `quorum_votes` of host1 to 3").expect(&out);

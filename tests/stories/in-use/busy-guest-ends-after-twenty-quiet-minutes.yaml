@@ -24,3 +24,4 @@ ends: Mon 22:40
 expect:
   - { from: "Mon 17:05", until: "Mon 22:19", running: { 160: host3 } }
   - { from: "Mon 22:25", off: [host3] }
+  - { warned: [goes_off], of: [host3] }

@@ -19,5 +19,6 @@ events:
 ends: Fri 20:00
 expect:
   - { from: "Fri 12:05", until: "Fri 19:49", running: [103] }
-  - { at_most: { notices: 0 } }
+  - { at_most: { notices: 1 } }
   - { from: "Fri 19:54", off: [host2] }
+  - { warned: [goes_off], of: [host2] }

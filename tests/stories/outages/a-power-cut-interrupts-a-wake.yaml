@@ -22,4 +22,6 @@ ends: Mon 18:45
 expect:
   - { at: "Mon 17:20", on: [host2] }
   - { at: "Mon 18:40", off: [host2] }
-  - { at_most: { notices: 0 } }
+  - { until: "Mon 17:25", at_most: { notices: 0 } }
+  - { at_most: { notices: 1 } }
+  - { warned: [goes_off], of: [host2] }

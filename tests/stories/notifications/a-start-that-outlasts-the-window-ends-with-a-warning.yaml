@@ -1,4 +1,4 @@
-# An idle guest that was started at 19:06 keeps its host on until six minutes after the window. That is only a remark.
+# An idle guest that was started at 19:06 keeps its host on until six minutes after the window. That end is announced.
 home: stock
 policy:
   timezone: Europe/Berlin
@@ -12,4 +12,4 @@ guests: [{ vmid: 104, kind: vm, name: games, host: host3, state: stopped, disks:
 begins: Mon 16:50
 events: [{ at: "Mon 19:06", start_guest: 104 }]
 ends: Mon 23:30
-expect: [{ at_most: { notices: 0 } }]
+expect: [{ at_most: { notices: 1 } }, { warned: [goes_off], of: [host3] }]

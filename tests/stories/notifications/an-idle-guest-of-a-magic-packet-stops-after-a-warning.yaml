@@ -1,4 +1,4 @@
-# A guest was started by a magic packet and then forgotten. spot sees that it is idle, so its end interrupts nobody.
+# A guest was started by a magic packet, and is idle. Its user may only have paused, so its end is announced.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 120, kind: vm, name: games, host: host3, state: stopped }]
@@ -16,4 +16,5 @@ ends: Mon 14:30
 expect:
   - { at: "Mon 09:45", running: { 120: host3 } }
   - { at: "Mon 14:25", off: [host3] }
-  - { at_most: { notices: 0 } }
+  - { at_most: { notices: 1 } }
+  - { warned: [goes_off], of: [host3] }

@@ -1,4 +1,4 @@
-# The rule of the desktop says how its use is recognised. It is idle, so its power-off in the night is only a remark.
+# The rule of the desktop says how its use is recognised. It is idle, but a person has started it, so there is a warning.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 130, kind: vm, name: desktop, host: host3, state: stopped, hostpci: ["0000:01:00"], disks: [{ storage: nas }] }]
@@ -13,4 +13,4 @@ policy:
 begins: Mon 20:30
 events: [{ at: "Mon 21:00", start_guest: 130 }]
 ends: Tue 01:20
-expect: [{ at: "Tue 00:50", on: [host3] }, { at: "Tue 01:20", off: [host3] }, { at_most: { notices: 0 } }]
+expect: [{ at: "Tue 00:50", on: [host3] }, { at: "Tue 01:20", off: [host3] }, { at_most: { notices: 1 } }, { warned: [goes_off], of: [host3] }]

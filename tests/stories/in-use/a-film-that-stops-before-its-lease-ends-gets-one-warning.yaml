@@ -1,5 +1,4 @@
-# A film ends 35 minutes before the lease. Its guest still counts as in use when the power-off is announced, but spot
-# would wait for it, so that is no warning.
+# A film stops 35 minutes before the end of its request. That may be a pause, so the power-off is announced by one warning.
 home: stock
 hosts:
   - { name: host1, votes: 3 }
@@ -23,5 +22,6 @@ events:
   - { at: "Mon 09:25", load: { guest: 130, cpu: 1%, network: 0 kB/s } }
 ends: Mon 10:15
 expect:
-  - { at_most: { notices: 0 } }
+  - { at_most: { notices: 1 } }
   - { at: "Mon 10:10", off: [host2] }
+  - { warned: [goes_off], of: [host2] }

@@ -1,5 +1,5 @@
-# The owner runs `spot up host1 --for 2h` for a standalone host, whose guests are idle all evening. He named the end
-# himself, so it is a remark at most.
+# The owner runs `spot up host1 --for 2h` for a standalone host, whose guests are idle all evening. They will be shut
+# down, so he is warned once.
 home: single
 guests:
   - { vmid: 100, kind: ct, name: paperless, host: host1, onboot: true, disks: [{ storage: local-lvm }] }
@@ -16,4 +16,5 @@ events:
 ends: Mon 22:00
 expect:
   - { at: "Mon 21:14", off: [host1] }
-  - { from: "Mon 15:00", until: "Mon 22:00", at_most: { notices: 0 } }
+  - { from: "Mon 15:00", until: "Mon 22:00", at_most: { notices: 1 } }
+  - { warned: [goes_off], of: [host1] }
