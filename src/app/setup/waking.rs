@@ -267,13 +267,14 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(Some(shown));
         }
 
-        say(&what_to_stop(&self.status().await?, host, &staying).unwrap_or_else(|| {
-        format!(
-            "{host} cannot be tested now: {}. Shut down the guests that would keep running, and \
-             run `spot setup` again.",
-            effect.sentences().join("; ")
-        )
-    }))?;
+        match what_to_stop(&self.status().await?, host, &staying) {
+            Some(sentences) => say(&sentences)?,
+            None => say(&format!(
+                "{host} cannot be tested now: {}. Shut down the guests that would keep running, \
+                 and run `spot setup` again.",
+                effect.sentences().join("; ")
+            ))?,
+        }
         Ok(None)
     }
 }
