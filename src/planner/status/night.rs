@@ -117,7 +117,7 @@ impl Status {
         let without_rule = self.guests_without_rule(host).map(|(forecast, remedy)| {
             CarrierView::of_guest(&host.name, forecast.guest, &forecast.why, remedy)
         });
-        // The outlook for the night comes before the other causes, because its remedy is more exact.
+        // The outlook for the night has the more exact remedy, so it precedes the other causes.
         let at_night = self.night.iter().filter(|carrier| carrier.host == host.name);
 
         let mut causes: Vec<CarrierView> = Vec::new();

@@ -102,7 +102,7 @@ impl Use {
         }
     }
 
-    /// Whether its request, or the use that has outlasted it, may be keeping `host` on `at` that time.
+    /// Whether its request, or the use that outlasts it, may keep `host` on `at` that time.
     pub fn is_requested(&self, host: &str, at: Duration) -> bool {
         let Some((asked, _)) = &self.request else { return false };
         let end = (*asked + LONGEST_REQUEST).max(self.period.end + USE_IS_OVER_WITHIN);

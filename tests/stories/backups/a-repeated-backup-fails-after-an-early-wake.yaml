@@ -22,3 +22,4 @@ events: [{ at: "Tue 09:00", up: host2, for: 1h }]
 ends: Tue 09:45
 expect:
   - { from: "Tue 09:00", warned: [backup_lost], of: [host2] }
+  - { warned: [goes_off], of: [host2] }

@@ -26,3 +26,4 @@ events:
 ends: Tue 22:00
 expect:
   - { from: "Mon 20:30", until: "Tue 19:00", running: { 160: host3 } }
+  - { warned: [goes_off], of: [host3] }

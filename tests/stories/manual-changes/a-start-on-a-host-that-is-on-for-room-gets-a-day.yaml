@@ -24,3 +24,4 @@ ends: Tue 13:00
 expect:
   - { from: "Mon 10:45", until: "Tue 10:35", running: [411] }
   - { at: "Tue 12:30", off: [host2] }
+  - { warned: [goes_off], of: [host2] }

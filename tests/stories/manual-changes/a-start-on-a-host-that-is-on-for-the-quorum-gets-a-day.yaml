@@ -20,3 +20,4 @@ ends: Tue 13:00
 expect:
   - { from: "Mon 10:05", until: "Tue 09:55", running: [411] }
   - { at: "Tue 12:30", off: [host3] }
+  - { warned: [goes_off], of: [host3] }

@@ -22,3 +22,4 @@ ends: Tue 19:00
 expect:
   - { from: "Mon 10:01", until: "Tue 09:55", running: [201] }
   - { from: "Tue 10:50", off: [host2], stopped: [201] }
+  - { warned: [goes_off], of: [host2] }
