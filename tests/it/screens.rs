@@ -7,6 +7,7 @@ mod alarms;
 mod everyday;
 mod guesses;
 mod history;
+mod idle_load;
 mod manual;
 mod mounts;
 mod pve_messages;

@@ -4,6 +4,8 @@
 //! `PENDING` lists the stories that are known to fail, one per line. The list may only become
 //! shorter: a listed story that passes is an error until it is removed.
 
+#[path = "stories/history_reads.rs"]
+mod history_reads;
 #[path = "stories/order.rs"]
 mod order;
 #[path = "stories/planted.rs"]
@@ -49,6 +51,7 @@ fn main() {
     ));
     trials.extend(files::all().into_iter().filter_map(with_other_doors));
     trials.extend(remedies::trials());
+    trials.push(history_reads::trial());
     trials.extend(order::trials());
     trials.extend(planted::trials());
     trials.extend(sentences::trials());

@@ -353,6 +353,44 @@ fn check_live_uses_the_names_of_the_service_only_for_warnings() {
 }
 
 #[test]
+fn a_guest_that_is_never_idle_is_named_from_its_history_while_its_host_is_off() {
+    let world = "
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }, { name: host3 }]
+guests:
+  - { vmid: 200, kind: vm, host: host2, cores: 4, idle_load: { cpu: 25%, received: 2 MB/s } }
+  - { vmid: 201, kind: vm, host: host2, cores: 4, idle_load: { cpu: 12%, network: 40 kB/s } }
+";
+    let policy = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3: { tier: low }
+guests:
+  - { match: { any: true }, otherwise: shutdown }
+policies:
+  - { name: evenings, hosts: [host2], run: [{ from: '17:00', to: '23:00' }] }
+";
+    let rule =
+        "- { match: { vmid: [200] }, otherwise: shutdown, in_use: { cpu: 38%, traffic: 3 MB/s } }";
+    let home = Home::of(world, policy);
+    let outputs = || {
+        let edit = declined(&home, LONGER_EVENING, "");
+        [home.run(&["check", "--live"]).1, home.run(&["doctor"]).1, edit]
+            .map(|said| said.split_whitespace().collect::<Vec<_>>().join(" "))
+    };
+
+    for said in outputs() {
+        assert!(said.contains("guest 200 is never idle") && said.contains(rule), "{said}");
+        assert_eq!(said.matches("is never idle").count(), 1, "{said}");
+    }
+
+    home.write(FILE, &policy.replace("guests:\n", &format!("guests:\n  {rule}\n")));
+    for said in outputs() {
+        assert!(!said.contains("never idle"), "{said}");
+    }
+}
+
+#[test]
 fn needs_that_names_a_machine_is_told_that_it_takes_only_guests() {
     let world = format!("{WORLD}machines: [{{ name: filer, mac: 'a8:a1:59:00:00:0c' }}]\n");
     let home = Home::of(&world, &POLICY.replace("[truenas]", "[filer]"));
