@@ -175,7 +175,7 @@ impl HaStatus {
 pub struct StorageConfig {
     /// The address or name of its server, if it has one.
     pub server: Option<String>,
-    /// The further addresses that the storage of a plugin names.
+    /// The further servers that it names, as the storage of a plugin or of Ceph may.
     pub other_servers: Vec<String>,
     /// Its directory on the hosts, if it has one.
     pub path: Option<String>,

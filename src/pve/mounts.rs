@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use percent_encoding::percent_decode_str;
 use spot_model::NetworkMount;
 
 use super::evidence::{command, section};
@@ -55,9 +56,16 @@ fn in_table(table: &str) -> Vec<NetworkMount> {
         let target: String = characters.by_ref().take(source_at).collect();
         let source: String = characters.by_ref().take(kind_at - source_at).collect();
         let (kind, options) = characters.as_str().split_once(' ')?;
-        mount(target[target.find('/')?..].trim_end(), source.trim_end(), kind, options.trim())
+        let path = unescaped(target[target.find('/')?..].trim_end());
+        mount(&path, &unescaped(source.trim_end()), kind, options.trim())
     };
     lines.filter_map(row).collect()
+}
+
+/// `findmnt` writes each byte of a letter outside ASCII as `\xNN`.
+fn unescaped(cell: &str) -> String {
+    let encoded = cell.replace('%', "%25").replace("\\x", "%");
+    percent_decode_str(&encoded).decode_utf8_lossy().into_owned()
 }
 
 fn mount(path: &str, source: &str, kind: &str, options: &str) -> Option<NetworkMount> {
@@ -97,6 +105,7 @@ TARGET            SOURCE             FSTYPE OPTIONS
 /                 /dev/pve/root      ext4   rw,relatime
 |-/mnt/music      systemd-1          autofs rw,relatime,fd=30
 |-/mnt/my photos  //filer/My Photos  cifs   rw,vers=3.1.1,addr=192.168.1.21
+|-/mnt/\\xc3\\xbc5% nas:/b\\xc3\\xbc     nfs4   rw,hard
 `-/mnt/films      nas:/tank/films    nfs4   rw,hard,clientaddr=192.168.1.11,addr=192.168.1.30
 
 # df --human -T
@@ -113,6 +122,7 @@ TARGET            SOURCE             FSTYPE OPTIONS
                 "/mnt/films|nas:/tank/films|192.168.1.30",
                 "/mnt/music|//filer/My Music|filer",
                 "/mnt/my photos|//filer/My Photos|192.168.1.21",
+                "/mnt/ü5%|nas:/bü|nas",
             ]
         );
     }

@@ -546,18 +546,13 @@ pub struct StorageEntry {
     pub base: Option<String>,
 }
 
-/// The address of the server of a storage. An iSCSI storage has a `portal` instead of a `server`,
-/// which may end with a port.
-fn storage_server(server: Option<String>, portal: Option<String>) -> Option<String> {
-    server.or_else(|| {
-        let portal = portal?;
-        let address = match portal.strip_prefix('[') {
-            Some(bracketed) => bracketed.split(']').next()?,
-            None if portal.matches(':').count() == 1 => portal.split(':').next()?,
-            None => &portal,
-        };
-        Some(address.to_owned())
-    })
+/// The address or name in `server`, which may end with a port.
+fn without_port(server: &str) -> Option<&str> {
+    match server.strip_prefix('[') {
+        Some(bracketed) => bracketed.split(']').next(),
+        None if server.matches(':').count() == 1 => server.split(':').next(),
+        None => Some(server),
+    }
 }
 
 /// The types of storage that PVE itself has. A plugin may name its server under any key.
@@ -579,10 +574,9 @@ const BUILT_IN_STORAGES: [&str; 15] = [
     "zfspool",
 ];
 
-/// The IP address that a value is, with or without a port.
-fn address_in(value: &serde_json::Value) -> Option<String> {
-    let address = storage_server(None, Some(value.as_str()?.to_owned()))?;
-    address.parse::<std::net::IpAddr>().is_ok().then_some(address)
+/// The servers in a list, in which each may have a port.
+fn servers_in(list: &str) -> impl Iterator<Item = String> {
+    list_items(Some(list)).filter_map(without_port).map(str::to_owned)
 }
 
 pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
@@ -601,6 +595,8 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         #[serde(default, deserialize_with = "text")]
         portal: Option<String>,
         #[serde(default, deserialize_with = "text")]
+        monhost: Option<String>,
+        #[serde(default, deserialize_with = "text")]
         content: Option<String>,
         #[serde(default, deserialize_with = "text")]
         base: Option<String>,
@@ -612,12 +608,20 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
 
     let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
-        let mut servers: Vec<_> = storage_server(entry.server, entry.portal).into_iter().collect();
-        if entry.kind.as_deref().is_some_and(|kind| !BUILT_IN_STORAGES.contains(&kind)) {
-            for address in entry.others.values().filter_map(address_in) {
-                if !servers.contains(&address) {
-                    servers.push(address);
-                }
+        let is_plugin =
+            entry.kind.as_deref().is_some_and(|kind| !BUILT_IN_STORAGES.contains(&kind));
+        let named = [&entry.server, &entry.portal, &entry.monhost].into_iter().flatten();
+        let in_other_settings = entry
+            .others
+            .values()
+            .filter_map(|value| value.as_str().filter(|_| is_plugin))
+            .flat_map(servers_in)
+            .filter(|server| server.parse::<std::net::IpAddr>().is_ok());
+
+        let mut servers = Vec::new();
+        for server in named.flat_map(|list| servers_in(list)).chain(in_other_settings) {
+            if !servers.contains(&server) {
+                servers.push(server);
             }
         }
 
@@ -646,13 +650,29 @@ mod tests {
         let body = br#"{"data":[
             {"storage":"a","type":"truenasplugin","tn_api_host":"192.168.1.30","tn_api_port":443,
              "tn_dataset":"tank/pve","tn_discovery_portal":"10.9.0.30:3260"},
-            {"storage":"b","type":"rbd","monhost":"192.168.1.31"}]}"#;
+            {"storage":"b","type":"dir","comment":"192.168.1.31"}]}"#;
 
         let [plugin, built_in] = storages(body).unwrap().try_into().unwrap();
 
         assert_eq!(plugin.server.as_deref(), Some("192.168.1.30"));
         assert_eq!(plugin.other_servers, ["10.9.0.30"]);
         assert_eq!(built_in.server, None);
+    }
+
+    #[test]
+    fn one_setting_may_list_several_servers() {
+        let body = br#"{"data":[
+            {"storage":"a","type":"nvmeof","portals":"10.9.0.30:4420,[fd00::30]:4420"},
+            {"storage":"b","type":"rbd","monhost":"10.9.0.31 mon2.lan:6789;10.9.0.33"}]}"#;
+
+        let servers: Vec<Vec<String>> = storages(body)
+            .unwrap()
+            .into_iter()
+            .map(|entry| entry.server.into_iter().chain(entry.other_servers).collect())
+            .collect();
+
+        assert_eq!(servers[0], ["10.9.0.30", "fd00::30"]);
+        assert_eq!(servers[1], ["10.9.0.31", "mon2.lan", "10.9.0.33"]);
     }
 
     #[test]
