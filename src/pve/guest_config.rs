@@ -31,6 +31,7 @@ pub fn facts(
 
     let mut needed: BTreeSet<String> = needed_storages(config).map(str::to_owned).collect();
     needed.extend(hook_volume(config).map(|(storage, _)| storage.to_owned()));
+    needed.extend(snippet_storages(config).map(str::to_owned));
     let needed_for_backup = match kind {
         // vzdump starts a stopped VM, paused.
         GuestKind::Vm => needed.clone(),
@@ -112,6 +113,13 @@ fn hook_volume(config: &BTreeMap<String, String>) -> Option<(&str, &str)> {
     let volume = config.get("hookscript")?;
     let (storage, _) = volume.split_once(':')?;
     Some((storage, volume))
+}
+
+/// The storages in `cicustom: user=seeds:snippets/a.yaml,vendor=…`. PVE reads these files at each
+/// start.
+fn snippet_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    let options = config.get("cicustom").into_iter().flat_map(|line| line.split(','));
+    options.filter_map(|option| Some(option.split_once('=')?.1.split_once(':')?.0))
 }
 
 /// The hook script, unless it is on a shared storage.

@@ -1,5 +1,6 @@
 //! The network file systems that hosts have mounted, for a storage of PVE or by fstab.
 
+use std::path::Path;
 use std::time::Duration;
 
 use spot_model::{HostName, Vmid};
@@ -57,14 +58,23 @@ impl World {
         }
     }
 
+    /// Whether `path` lies below a mount of fstab whose server is off.
+    pub(crate) fn is_below_dead_mount(&self, path: Option<&str>, host: &HostName) -> bool {
+        let Some((path, host)) = path.zip(self.hosts.get(host)) else { return false };
+        host.mounts
+            .iter()
+            .any(|mount| Path::new(path).starts_with(&mount.path) && self.is_dead(mount))
+    }
+
+    fn is_dead(&self, mount: &MountFile) -> bool {
+        let is_off = |server| !self.phase(server).is_some_and(Phase::in_cluster);
+        mount.served_by.as_ref().is_some_and(is_off)
+            || mount.served_by_guest.is_some_and(|guest| !self.is_serving(guest))
+    }
+
     /// How long the system report of `host` takes now.
     pub(crate) fn report_time(&self, host: &HostName) -> Duration {
-        let is_dead = |mount: &MountFile| {
-            let is_off = |server| !self.phase(server).is_some_and(Phase::in_cluster);
-            mount.served_by.as_ref().is_some_and(is_off)
-                || mount.served_by_guest.is_some_and(|guest| !self.is_serving(guest))
-        };
-        let hangs = self.mounts(host).iter().any(|(mount, _)| is_dead(mount));
+        let hangs = self.mounts(host).iter().any(|(mount, _)| self.is_dead(mount));
         self.hosts[host].report_takes + if hangs { REPORT_DELAY } else { Duration::ZERO }
     }
 }

@@ -21,7 +21,40 @@ const DEFAULT_BOOT_SECONDS: u32 = 30;
 /// can take it into account within this time.
 const UNFORESEEABLE_FOR: Duration = Duration::from_secs(30);
 
+/// Which storages of a guest are meant.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Storages {
+    OfDisks,
+    /// Also those of its CD-ROM images and cloud-init snippets.
+    ForStart,
+}
+
 impl World {
+    /// PVE's error if one of these storages of a guest lacks its server.
+    pub(crate) fn offline_storage(&self, guest: &Guest, which: Storages) -> Option<String> {
+        let files = guest
+            .config
+            .iter()
+            .filter(|_| which == Storages::ForStart)
+            .filter(|(key, line)| *key == "cicustom" || line.contains("media=cdrom"))
+            .flat_map(|(_, line)| line.split([',', '=']))
+            .filter_map(|volume| Some(volume.split_once(':')?.0));
+        let disks = guest.disks.iter().map(|disk| disk.storage.as_str());
+
+        let is_offline = |storage: &&Storage| {
+            let file = &storage.file;
+            let has_server = file.served_by.is_some() || file.served_by_guest.is_some();
+            if has_server {
+                !self.storage_active(storage, &guest.host)
+            } else {
+                self.is_below_dead_mount(file.path.as_deref(), &guest.host)
+            }
+        };
+        let offline =
+            disks.chain(files).flat_map(|name| self.storage_and_base(name)).find(is_offline)?;
+        Some(format!("storage '{}' is not online", offline.file.name))
+    }
+
     /// Whether a guest runs and has booted.
     pub fn is_serving(&self, vmid: Vmid) -> bool {
         self.guests.get(&vmid).is_some_and(|guest| {

@@ -641,7 +641,8 @@ impl World {
         let is_on_host = file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host));
         let is_up = |server: &HostName| self.phase(server).is_some_and(Phase::in_cluster);
         let is_served = file.served_by.as_ref().is_none_or(is_up)
-            && file.served_by_guest.is_none_or(|guest| self.is_serving(guest));
+            && file.served_by_guest.is_none_or(|guest| self.is_serving(guest))
+            && !self.is_below_dead_mount(file.path.as_deref(), host);
         let is_base_active =
             self.base_of(storage).is_none_or(|base| self.storage_active(base, host));
         is_on_host && storage.active && !file.disabled && is_served && is_base_active

@@ -6,6 +6,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::{SHORT, STARTS, Step, TaskId};
 use crate::guests::{Guest, GuestRunState};
+use crate::needs::Storages;
 use crate::world::World;
 
 /// LXC gives up the start of a container after this time, and then needs a moment to clean up.
@@ -40,12 +41,8 @@ impl World {
 
     /// PVE's error if a storage, a PCI device or a lock keeps a guest from starting right now.
     fn start_obstacle(&self, guest: &Guest) -> Option<String> {
-        for storage in guest.disks.iter().flat_map(|disk| self.storage_and_base(&disk.storage)) {
-            let has_server =
-                storage.file.served_by.is_some() || storage.file.served_by_guest.is_some();
-            if has_server && !self.storage_active(storage, &guest.host) {
-                return Some(format!("storage '{}' is not online", storage.file.name));
-            }
+        if let Some(error) = self.offline_storage(guest, Storages::ForStart) {
+            return Some(error);
         }
 
         if let Some(error) = self.device_in_use(guest.vmid) {
