@@ -282,7 +282,7 @@ fn migration_requests(ctx: &PlanContext<'_>, evacuations: &[GuestEvacuation<'_>]
     migrations.into_iter().map(|(_, request)| request).collect()
 }
 
-/// The shutdowns and hibernations that are next in the stop order.
+/// The shutdowns and hibernations that are next in the stop order, the highest VMID first.
 fn stop_requests(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -292,9 +292,11 @@ fn stop_requests(
     let stops_in_flight =
         ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
 
-    evacuations
-        .iter()
-        .filter(|(guest, _)| order.includes(ctx, guest.vmid))
+    let mut next: Vec<_> =
+        evacuations.iter().filter(|(guest, _)| order.includes(ctx, guest.vmid)).collect();
+    next.sort_by_key(|(guest, _)| std::cmp::Reverse(guest.vmid));
+
+    next.into_iter()
         .filter_map(|(guest, departure)| match departure {
             Ok(Departure::Hibernate(_)) => Some(hibernation(*guest)),
             Ok(Departure::ShutDown(_)) => Some(shutdown(ctx, *guest)),

@@ -1,8 +1,8 @@
 //! How guests that cannot migrate are stopped: in what order, and how long each may take.
 //!
 //! They stop in PVE's reverse start order, and a needed guest after those that need it. Where
-//! neither separates them, those that use a network storage stop first, because its server may be a
-//! guest that `spot` cannot identify.
+//! neither separates them, the guests that are least likely to be a NAS stop first, because `spot`
+//! cannot identify every server, and cannot see a share that is mounted inside a guest.
 //!
 //! No guest is stopped by force. A guest that ignored its last shutdown request is asked first: if it
 //! does so again, the others have not been stopped for nothing.
@@ -10,6 +10,7 @@
 //! Whether a guest is shut down, is hibernated or keeps its host on is decided in
 //! `plan/placement/evacuation/otherwise.rs`. The tests of `evacuation` are the table of that rule.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use spot_model::Vmid;
@@ -93,14 +94,9 @@ impl StopOrder {
         };
 
         let mut order = StopOrder { waiting, next };
-        let (users, others): (Vec<Guest<'_>>, Vec<Guest<'_>>) = guests
-            .iter()
-            .filter(|guest| order.includes(ctx, guest.vmid))
-            .partition(|guest| uses_network_storage(ctx, **guest));
-        if !users.is_empty() {
-            let not_begun = others.iter().filter(|guest| !ctx.ledger.has_request_for(guest.vmid));
-            order.waiting.extend(not_begun.map(|guest| guest.vmid));
-        }
+        let mut in_line = guests.to_vec();
+        in_line.retain(|guest| order.includes(ctx, guest.vmid));
+        order.waiting.extend(likely_servers(ctx, &in_line));
         order
     }
 
@@ -116,6 +112,39 @@ impl StopOrder {
             }
         }
     }
+}
+
+/// Those of `guests` that wait for the others, because nothing else orders them and they may serve
+/// those. Users of a network storage stop first, and guests with disks or cards of their host last.
+/// The last one, which has the lowest VMID, stops alone.
+fn likely_servers(ctx: &PlanContext<'_>, guests: &[Guest<'_>]) -> Vec<Vmid> {
+    let rank =
+        |guest: Guest<'_>| (!uses_network_storage(ctx, guest), has_disks_or_cards(ctx, guest));
+    let first_rank = guests.iter().map(|guest| rank(*guest)).min();
+    let last = guests
+        .iter()
+        .max_by_key(|guest| (rank(**guest), Reverse(guest.vmid)))
+        .filter(|_| guests.len() > 1)
+        .map(|guest| guest.vmid);
+
+    guests
+        .iter()
+        .filter(|guest| Some(rank(**guest)) != first_rank || Some(guest.vmid) == last)
+        .map(|guest| guest.vmid)
+        .filter(|vmid| !ctx.ledger.has_request_for(*vmid))
+        .collect()
+}
+
+/// Whether a disk or a PCI card of its host is passed through to a guest.
+fn has_disks_or_cards(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_disk = |path: &String| {
+        ["/dev/disk/", "/dev/sd", "/dev/nvme"].iter().any(|at| path.starts_with(at))
+    };
+    ctx.seen.guest_facts(guest.vmid).is_some_and(|config| {
+        !config.cards.is_empty()
+            || !config.mappings.is_empty()
+            || config.host_paths.iter().any(is_disk)
+    })
 }
 
 fn highest_order(ctx: &PlanContext<'_>, guests: impl Iterator<Item = Vmid>) -> u32 {
