@@ -39,6 +39,9 @@ pub struct NetworkMount {
     pub source: String,
     /// The address or name of its server.
     pub server: String,
+    /// systemd mounts it whenever it is used (`x-systemd.automount`).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_automount: bool,
 }
 
 impl Equipment {
@@ -86,6 +89,7 @@ mod tests {
                 path: "/mnt/films".into(),
                 source: "nas:/films".into(),
                 server: "nas".into(),
+                is_automount: false,
             }]
             .into(),
         };

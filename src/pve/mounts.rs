@@ -21,11 +21,12 @@ pub fn read(report: &str) -> BTreeSet<NetworkMount> {
         .take_while(|line| !line.starts_with("# findmnt"));
     let table = command(&lines, "findmnt").unwrap_or_default();
 
-    let by_path: BTreeMap<_, _> = fstab
-        .filter_map(|line| in_fstab(line))
-        .chain(in_table(&table))
-        .map(|mount| (mount.path.clone(), mount))
-        .collect();
+    let mut by_path: BTreeMap<String, NetworkMount> = BTreeMap::new();
+    for mut mount in fstab.filter_map(|line| in_fstab(line)).chain(in_table(&table)) {
+        // Only fstab shows that option.
+        mount.is_automount |= by_path.get(&mount.path).is_some_and(|known| known.is_automount);
+        by_path.insert(mount.path.clone(), mount);
+    }
     by_path.into_values().collect()
 }
 
@@ -82,6 +83,7 @@ fn mount(path: &str, source: &str, kind: &str, options: &str) -> Option<NetworkM
         path: path.trim_end_matches('/').to_owned(),
         source: source.to_owned(),
         server: address.unwrap_or(named).to_owned(),
+        is_automount: options.split(',').any(|option| option == "x-systemd.automount"),
     })
 }
 
@@ -125,5 +127,15 @@ TARGET            SOURCE             FSTYPE OPTIONS
                 "/mnt/ü5%|nas:/bü|nas",
             ]
         );
+    }
+
+    #[test]
+    fn an_automount_stays_one_while_it_is_mounted() {
+        let report = REPORT.replace("films/ nfs defaults", "films/ nfs x-systemd.automount");
+
+        let automounts = read(&report).into_iter().filter(|mount| mount.is_automount);
+
+        let paths: Vec<_> = automounts.map(|mount| mount.path).collect();
+        assert_eq!(paths, ["/mnt/films", "/mnt/music"]);
     }
 }

@@ -341,6 +341,9 @@ pub struct MountFile {
     pub served_by: Option<HostName>,
     #[serde(default)]
     pub served_by_guest: Option<Vmid>,
+    /// It has the option `x-systemd.automount`.
+    #[serde(default)]
+    pub automount: bool,
 }
 
 #[derive(Clone, Debug, Deserialize)]

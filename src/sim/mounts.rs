@@ -37,6 +37,7 @@ impl World {
                     path: file.directory()?,
                     served_by: file.served_by.clone(),
                     served_by_guest: file.served_by_guest,
+                    automount: false,
                 };
                 Some((mount, self.server_address(file)))
             });

@@ -7,7 +7,6 @@ use jiff::Timestamp;
 use spot_model::{HostName, ReportedStatus};
 
 use crate::facts::input::storage_servers::{INACTIVE_WITHIN, Server, is_on_network};
-use crate::facts::storages::served::hosts_that_mount;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, Experience, LeaveCause, Presence, ServerRecord, StartNeeds};
 
@@ -44,10 +43,10 @@ fn changed_needs(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Entry> {
     let is_remote = |storage: &&str| {
         is_on_network(facts.seen, storage)
             || facts.storage_servers.has_server(storage)
-            || hosts_that_mount(facts, storage).next().is_some()
+            || facts.links.hosts_that_mount(storage).next().is_some()
     };
 
-    let storages = facts.storages_of(guest)?.for_start.into_iter().filter(is_remote);
+    let storages = facts.storages_of(guest)?.for_start.iter().copied().filter(is_remote);
     let mut needs = StartNeeds { storages: storages.map(str::to_owned).collect(), onboot: false };
     needs.onboot = config.onboot
         && (!needs.storages.is_empty() || guest.rule.is_some_and(|rule| !rule.needs.is_empty()));

@@ -8,6 +8,7 @@ pub mod host_mounts;
 pub mod identity;
 pub(crate) mod later_backups;
 pub mod server_lookups;
+pub mod storage_links;
 pub mod storage_servers;
 pub(crate) mod upkeep_runs;
 pub(crate) mod view;

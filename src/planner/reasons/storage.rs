@@ -24,12 +24,12 @@ use super::desired::DesiredState;
 use super::reason::{GuestScope, Reason, ReasonSource, wake_blocks};
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::guests::state_storage::starts_at_boot;
+use crate::facts::input::storage_links::ServedStorage;
 use crate::facts::input::storage_servers::{Server, Source};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
 use crate::facts::storages::boot_order::is_started_by_boot;
-use crate::facts::storages::served::{ServedStorage, served};
 use crate::facts::windows::timed;
 use crate::facts::{Facts, Guest};
 use crate::ledger::Experience;
@@ -45,8 +45,10 @@ pub fn reasons(
     server: &HostName,
     hosts: &BTreeMap<HostName, DesiredState>,
 ) -> Vec<Reason> {
-    let mut reasons: Vec<Reason> = served(facts, server)
-        .into_iter()
+    let mut reasons: Vec<Reason> = facts
+        .links
+        .served_by(server)
+        .iter()
         .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(storage.host)))
         .chain(undone_sleep(facts, server))
         .collect();
@@ -72,8 +74,10 @@ fn undone_sleep(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
     facts.open_windows(machine).iter().any(|window| window.for_backups)
-        || served(facts, machine)
-            .into_iter()
+        || facts
+            .links
+            .served_by(machine)
+            .iter()
             .any(|storage| reason_to_serve(facts, machine, storage, None).is_some())
 }
 
@@ -82,7 +86,7 @@ pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
 fn reason_to_serve(
     facts: &Facts<'_>,
     server: &HostName,
-    storage: ServedStorage<'_>,
+    storage: &ServedStorage<'_>,
     user: Option<&DesiredState>,
 ) -> Option<Reason> {
     let host = storage.host;
@@ -102,7 +106,7 @@ fn reason_to_serve(
 
     let guest = facts
         .guests_on(host)
-        .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(storage.name)))
+        .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(&storage.name)))
         .find(|guest| guest_needs_server(facts, *guest, server, storage, reasons, wanted_since));
     let Some(guest) = guest else {
         let guest = facts
@@ -127,7 +131,7 @@ fn reason_to_serve(
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
     let guests =
-        if *storage.source == Source::Experience { GuestScope::All } else { GuestScope::None };
+        if storage.source == Source::Experience { GuestScope::All } else { GuestScope::None };
     Some(Reason { guests, ..Reason::new(source, text, since) })
 }
 
@@ -135,7 +139,7 @@ fn reason_to_serve(
 fn is_needed_by_host(
     facts: &Facts<'_>,
     server: &HostName,
-    storage: ServedStorage<'_>,
+    storage: &ServedStorage<'_>,
     is_host_wanted: bool,
 ) -> bool {
     if !facts.seen.is_machine(server) {
@@ -156,10 +160,10 @@ fn is_needed_by_host(
 fn may_need(
     facts: &Facts<'_>,
     guest: Guest<'_>,
-    storage: ServedStorage<'_>,
+    storage: &ServedStorage<'_>,
     is_host_wanted: bool,
 ) -> bool {
-    let config = facts.seen.storage_configs().and_then(|configs| configs.get(storage.name));
+    let config = facts.seen.storage_configs().and_then(|configs| configs.get(&storage.name));
     let is_for_disks =
         storage.is_declared_for_guests() || config.is_some_and(|config| config.content.holds_disks);
     if is_on(facts, &guest.host) {
@@ -191,7 +195,7 @@ fn guest_needs_server(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     server: &HostName,
-    storage: ServedStorage<'_>,
+    storage: &ServedStorage<'_>,
     host_reasons: &[Reason],
     host_wanted_since: Option<Timestamp>,
 ) -> bool {
@@ -201,7 +205,7 @@ fn guest_needs_server(
     }
     // A host of the cluster is only woken for a running guest. Then the inhibitors keep it on.
     if is_on(facts, &guest.host) && guest.status == RunState::Running {
-        let awaits_guests = *storage.source == Source::Experience && !is_active(facts, storage);
+        let awaits_guests = storage.source == Source::Experience && !is_active(facts, storage);
         return !facts.seen.is_member(server) || awaits_guests;
     }
     if host_wanted_since.is_some() && is_started_by_boot(facts, guest) {
@@ -221,10 +225,10 @@ fn guest_needs_server(
     host_wanted_since.is_some() && timed::should_run(facts, guest)
 }
 
-fn is_active(facts: &Facts<'_>, storage: ServedStorage<'_>) -> bool {
+fn is_active(facts: &Facts<'_>, storage: &ServedStorage<'_>) -> bool {
     let mut listed = facts.seen.storages.iter();
     listed.any(|listed| {
-        listed.name == *storage.name && listed.host == *storage.host && listed.available
+        listed.name == storage.name && listed.host == *storage.host && listed.available
     })
 }
 

@@ -34,6 +34,7 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let _ = writeln!(out, "==== info about storage ====\n");
     command(&mut out, "cat /etc/pve/storage.cfg", &storage_cfg(world));
     command(&mut out, "pvesm status", &pvesm_status(world, at));
+    command(&mut out, "cat /etc/fstab", &automounts(world, at));
     command(&mut out, "findmnt --ascii", &findmnt(world, at));
 
     let _ = writeln!(out, "==== info about virtual guests ====\n");
@@ -177,6 +178,17 @@ fn pvesm_status(world: &World, at: &HostName) -> String {
         let name = &storage.file.name;
         let kind = &storage.file.kind;
         let _ = writeln!(out, "{name:<12} {kind:>8} {state:>10} 264212084 20198283 75087604 7.64%");
+    }
+    out
+}
+
+/// The lines of fstab for the automounts. `findmnt` does not show that option.
+fn automounts(world: &World, at: &HostName) -> String {
+    let mut out = String::new();
+    for (mount, server) in world.mounts(at).into_iter().filter(|(mount, _)| mount.automount) {
+        let Some(server) = server else { continue };
+        let export = mount.path.rsplit('/').next().unwrap_or_default();
+        let _ = writeln!(out, "{server}:/{export} {} nfs x-systemd.automount 0 0", mount.path);
     }
     out
 }

@@ -14,6 +14,7 @@ use spot_policy::{GuestRule, GuestTraits, NeededGuest, Policy};
 
 use super::guest_storages::GuestStorages;
 use super::identity::{Bearer, Service, is_by_vmid, macs_of, meant_among};
+use super::storage_links::StorageLinks;
 use super::storage_servers::StorageServers;
 use crate::ledger::Ledger;
 
@@ -125,6 +126,17 @@ impl Dependencies {
         ledger: &Ledger,
         servers: &StorageServers,
     ) -> Dependencies {
+        let links = StorageLinks::new(policy, seen, ledger, servers);
+        Dependencies::over(policy, seen, ledger, servers, &links)
+    }
+
+    pub(super) fn over(
+        policy: &Policy,
+        seen: &Observation,
+        ledger: &Ledger,
+        servers: &StorageServers,
+        links: &StorageLinks<'_>,
+    ) -> Dependencies {
         let has_servers = servers.guests().next().is_some();
         if !has_servers && !are_declared(policy) {
             return Dependencies::default();
@@ -138,8 +150,7 @@ impl Dependencies {
             .map(|(vmid, guest)| {
                 let traits = GuestTraits::of(*vmid, guest)
                     .or_known_name(|| ledger.guest(*vmid).name.as_deref());
-                let storages =
-                    has_servers.then(|| GuestStorages::of(seen, ledger, *vmid)).flatten();
+                let storages = links.of_guest(*vmid).filter(|_| has_servers);
                 GuestSetup {
                     vmid: *vmid,
                     name: traits.name,
@@ -147,9 +158,9 @@ impl Dependencies {
                     macs: macs_of(seen, ledger, *vmid),
                     rule: matcher.rule(&traits),
                     serves: servers.in_guest(*vmid).collect(),
-                    needs_storages: storages.iter().flat_map(GuestStorages::needed).collect(),
+                    needs_storages: storages.into_iter().flat_map(GuestStorages::needed).collect(),
                     uses_storages: storages
-                        .iter()
+                        .into_iter()
                         .flat_map(GuestStorages::protected)
                         .copied()
                         .collect(),

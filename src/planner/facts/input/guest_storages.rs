@@ -1,14 +1,13 @@
-//! Which storages does a guest need: to start, and while it runs?
+//! Which storages does a guest need: to start, while it runs, and for its backup?
 //!
 //! Its configuration names storages and paths. A path, or the directory of a storage, may lie below
 //! a network mount of its host, and then the guest needs that too.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
-use spot_model::{GuestConfiguration, Observation, Vmid};
+use spot_model::{GuestConfiguration, GuestKind, Observation, Vmid};
 
-use super::host_mounts::mount_points;
+use super::host_mounts::MountPoints;
 use crate::ledger::Ledger;
 
 pub struct GuestStorages<'a> {
@@ -16,44 +15,62 @@ pub struct GuestStorages<'a> {
     pub for_start: BTreeSet<&'a str>,
     /// It must not lose these while it runs. A CD-ROM image is not among them.
     pub in_use: BTreeSet<&'a str>,
+    /// What the backup of a container reads; `None` for a VM, and if that is not known.
+    backed_up: Option<BTreeSet<&'a str>>,
     is_running: bool,
 }
 
 impl<'a> GuestStorages<'a> {
     /// By its last known configuration, or for a stopped guest by the journal; `None` if neither
-    /// tells.
-    pub fn of(seen: &'a Observation, ledger: &'a Ledger, vmid: Vmid) -> Option<GuestStorages<'a>> {
+    /// tells. `mounts` are those of its host.
+    pub(super) fn of(
+        seen: &'a Observation,
+        ledger: &'a Ledger,
+        mounts: &MountPoints<'a>,
+        vmid: Vmid,
+    ) -> Option<GuestStorages<'a>> {
         let guest = seen.guests.get(&vmid)?;
-        let record = ledger.guest(vmid);
-        let is_running = guest.status.may_run() || record.runs().is_some();
+        let is_running = guest.status.may_run() || ledger.guest(vmid).runs().is_some();
 
         let Some(config) = seen.guest_facts(vmid) else {
             let for_start = names(&ledger.start_needs.get(&vmid)?.storages);
             let in_use = for_start.clone();
             let is_down = !is_running || !seen.is_member(&guest.host);
-            return is_down.then_some(GuestStorages { for_start, in_use, is_running });
+            let known = GuestStorages { for_start, in_use, backed_up: None, is_running };
+            return is_down.then_some(known);
         };
 
-        let mut for_start = names(&config.needed);
-        let mut in_use = names(&config.attached);
-        for (storage, mount_point) in mount_points(seen, ledger, &guest.host) {
-            let is_below = |path: &String| Path::new(path).starts_with(mount_point);
-            let mut paths = config.host_paths.iter().filter(|path| is_below(path));
+        let with_mounts = |storages: &'a BTreeSet<String>| {
+            let mut names = names(storages);
+            names.extend(directories(seen, storages).flat_map(|path| mounts.under(path)));
+            names
+        };
+        let mut for_start = with_mounts(&config.needed);
+        let mut in_use = with_mounts(&config.attached);
+        let backed_up =
+            (guest.kind == GuestKind::Ct).then(|| with_mounts(&config.needed_for_backup));
 
-            if config.has_virtiofs
-                || paths.clone().any(|path| !config.optional_mounts.contains(path))
-                || directories(seen, &config.needed).any(is_below)
-            {
-                for_start.insert(storage);
-            }
-            if config.has_virtiofs
-                || paths.next().is_some()
-                || directories(seen, &config.attached).any(is_below)
-            {
-                in_use.insert(storage);
+        for path in &config.host_paths {
+            in_use.extend(mounts.under(path));
+            if !config.optional_mounts.contains(path) {
+                for_start.extend(mounts.under(path));
             }
         }
-        Some(GuestStorages { for_start, in_use, is_running })
+        if config.has_virtiofs {
+            for_start.extend(mounts.all());
+            in_use.extend(mounts.all());
+        }
+        Some(GuestStorages { for_start, in_use, backed_up, is_running })
+    }
+
+    /// The storages without which its backup fails. PVE starts a stopped VM for its backup, and also
+    /// one that the backup `stops`.
+    pub fn for_backup(&self, stops: bool) -> BTreeSet<&'a str> {
+        match &self.backed_up {
+            Some(volumes) => volumes.clone(),
+            None if stops => self.for_start.clone(),
+            None => self.needed().collect(),
+        }
     }
 
     /// The storages whose servers are started for it now. Once it runs, its CD-ROM images are not

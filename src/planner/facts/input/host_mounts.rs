@@ -2,8 +2,9 @@
 //!
 //! Each counts as a storage with the name of its source, like `nas:/tank/films`. PVE neither checks
 //! such a mount before it is touched nor mounts it again, so its server is needed whenever its host
-//! is on.
+//! is on. An automount is the exception, if PVE shows what it is for.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use spot_model::{HostName, NetworkMount, Observation};
@@ -21,7 +22,16 @@ pub fn of_host<'a>(
         Some(observed) if seen.storage_configs().is_some() => &observed.equipment,
         Some(_) | None => &ledger.host(host).equipment,
     };
-    equipment.mounts.iter().filter(|mount| !is_of_pve(seen, mount))
+
+    let configs = seen.storage_configs().into_iter().flat_map(BTreeMap::values);
+    let of_pve: BTreeSet<&Path> = configs
+        .filter(|config| config.is_mounted() && !equipment.mounts.is_empty())
+        .filter_map(|config| Some(Path::new(config.path.as_ref()?)))
+        .collect();
+    equipment
+        .mounts
+        .iter()
+        .filter(move |mount| !Path::new(&mount.path).ancestors().any(|path| of_pve.contains(path)))
 }
 
 /// The mounts of all hosts.
@@ -33,28 +43,34 @@ pub fn all<'a>(
     hosts.flat_map(|host| of_host(seen, ledger, host).map(move |mount| (host, mount)))
 }
 
-/// The mounts that `host` can share with a guest: those of its storages, and its own. Each is the
-/// name of a storage with a mount point.
-pub fn mount_points<'a>(
-    seen: &'a Observation,
-    ledger: &'a Ledger,
-    host: &HostName,
-) -> Vec<(&'a str, &'a str)> {
-    let configs = seen.storage_configs().into_iter().flatten();
-    configs
-        .filter(|(_, config)| config.is_mounted() && config.is_for(host))
-        .filter_map(|(name, config)| Some((name.as_str(), config.path.as_deref()?)))
-        .chain(
-            of_host(seen, ledger, host).map(|mount| (mount.source.as_str(), mount.path.as_str())),
-        )
-        .collect()
-}
+/// The network mounts of a host: those of its storages, and its own. Each is known by the name of
+/// its storage.
+#[derive(Default)]
+pub struct MountPoints<'a>(BTreeMap<&'a Path, Vec<&'a str>>);
 
-/// Whether PVE has made a mount for one of its storages.
-fn is_of_pve(seen: &Observation, mount: &NetworkMount) -> bool {
-    let configs = seen.storage_configs().into_iter().flatten();
-    configs
-        .filter(|(_, config)| config.is_mounted())
-        .filter_map(|(_, config)| config.path.as_ref())
-        .any(|path| Path::new(&mount.path).starts_with(path))
+impl<'a> MountPoints<'a> {
+    pub fn of(seen: &'a Observation, ledger: &'a Ledger, host: &HostName) -> MountPoints<'a> {
+        let configs = seen.storage_configs().into_iter().flatten();
+        let of_storages = configs
+            .filter(|(_, config)| config.is_mounted() && config.is_for(host))
+            .filter_map(|(name, config)| Some((name, config.path.as_ref()?)));
+        let own = of_host(seen, ledger, host).map(|mount| (&mount.source, &mount.path));
+
+        let mut points = MountPoints::default();
+        for (storage, path) in of_storages.chain(own) {
+            points.0.entry(Path::new(path)).or_default().push(storage);
+        }
+        points
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &'a str> {
+        self.0.values().flatten().copied()
+    }
+
+    /// The mounts on which `path` lies.
+    pub fn under(&self, path: &str) -> Vec<&'a str> {
+        let by_path: &BTreeMap<&Path, Vec<&'a str>> = &self.0;
+        let mounts = Path::new(path).ancestors().filter_map(|above| by_path.get(above));
+        mounts.flatten().copied().collect()
+    }
 }

@@ -15,6 +15,7 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, Sch
 use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
 use super::guest_storages::GuestStorages;
+use super::storage_links::StorageLinks;
 use super::storage_servers::StorageServers;
 use crate::facts::GuestPhase;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
@@ -33,6 +34,7 @@ pub struct Facts<'a> {
     pub leads: BTreeMap<HostName, Duration>,
     pub dependencies: Dependencies,
     pub storage_servers: StorageServers,
+    pub links: StorageLinks<'a>,
     /// The open and the next windows of each host in the policy, kept because they are read many
     /// times.
     windows: BTreeMap<&'a HostName, Windows<'a>>,
@@ -240,7 +242,8 @@ impl<'a> Facts<'a> {
             .collect();
 
         let leads = BTreeMap::new();
-        let dependencies = Dependencies::with(policy, seen, ledger, &storage_servers);
+        let links = StorageLinks::new(policy, seen, ledger, &storage_servers);
+        let dependencies = Dependencies::over(policy, seen, ledger, &storage_servers, &links);
         Facts {
             policy,
             seen,
@@ -250,6 +253,7 @@ impl<'a> Facts<'a> {
             leads,
             dependencies,
             storage_servers,
+            links,
             windows,
             guests,
         }
@@ -380,8 +384,8 @@ impl<'a> Facts<'a> {
     }
 
     /// The storages that a guest needs, if that is known.
-    pub fn storages_of(&self, guest: Guest<'_>) -> Option<GuestStorages<'a>> {
-        GuestStorages::of(self.seen, self.ledger, guest.vmid)
+    pub fn storages_of(&self, guest: Guest<'_>) -> Option<&GuestStorages<'a>> {
+        self.links.of_guest(guest.vmid)
     }
 
     pub fn memory(&self, guest: Guest<'_>) -> Option<u64> {

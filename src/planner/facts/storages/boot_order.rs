@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use spot_model::HostName;
 
-use super::served::{ServedStorage, mounts_of_guest, served};
+use super::served::mounts_of_guest;
 use crate::facts::input::guest_storages::starts_at_boot;
+use crate::facts::input::storage_links::ServedStorage;
 use crate::facts::input::storage_servers::{Server, host_of};
 use crate::facts::{Facts, Guest};
 
@@ -47,7 +48,7 @@ fn needed_at_boot(facts: &Facts<'_>, host: &HostName) -> BTreeSet<Server> {
         .guests_on(host)
         .filter(|guest| starts_at_boot(facts.seen, facts.ledger, guest.vmid))
         .collect();
-    let is_needed = |server: &HostName, storage: ServedStorage<'_>| {
+    let is_needed = |server: &HostName, storage: &ServedStorage<'_>| {
         let is_machine = facts.seen.is_machine(server);
         let needs_it = |guest: &Guest<'_>| match facts.storages_of(*guest) {
             Some(storages) => storages.for_start.contains(storage.name.as_str()),
@@ -59,7 +60,7 @@ fn needed_at_boot(facts: &Facts<'_>, host: &HostName) -> BTreeSet<Server> {
     };
 
     let hosts = facts.policy.hosts().keys().filter(|server| {
-        let mut storages = served(facts, server).into_iter();
+        let mut storages = facts.links.served_by(server).iter();
         storages.any(|storage| storage.host == host && is_needed(server, storage))
     });
     let for_mounts = facts.dependencies.servers().map(|(_, vmid)| vmid).filter(|vmid| {

@@ -11,7 +11,7 @@ use super::server_search;
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
-use crate::facts::storages::served::{served, served_by_guest};
+use crate::facts::storages::served::served_by_guest;
 use crate::facts::{Blocked, GuestPhase, PlanResult, blocked};
 use crate::plan::context::PlanContext;
 use crate::reasons::DesiredState;
@@ -70,7 +70,7 @@ pub fn why_left_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
 /// A storage that `guest` needs, and whose machine is not on or whose hooks disable it. PVE may
 /// still report it as active, or not list it at all.
 pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a str> {
-    let needed = ctx.storages_of(ctx.guest(guest)?)?.for_start;
+    let needed = &ctx.storages_of(ctx.guest(guest)?)?.for_start;
     let is_asleep = |machine: &HostName| {
         ctx.state(machine).is_known_not_to_serve() || ctx.ledger.host(machine).prepares_sleep()
     };
@@ -78,7 +78,7 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
     ctx.policy
         .hosts()
         .keys()
-        .flat_map(|server| served(ctx, server).into_iter().map(move |storage| (server, storage)))
+        .flat_map(|server| ctx.links.served_by(server).iter().map(move |storage| (server, storage)))
         .filter(|(server, storage)| {
             !storage.is_enabled || (ctx.seen.is_machine(server) && is_asleep(server))
         })
@@ -95,14 +95,14 @@ pub fn ask(ctx: &PlanContext<'_>) {
         .machines
         .keys()
         .filter(|machine| ctx.may_sleep(machine))
-        .flat_map(|machine| served(ctx, machine))
+        .flat_map(|machine| ctx.links.served_by(machine))
         .filter(|storage| !storage.is_always_needed);
     let served_by_absent_hosts = ctx
         .policy
         .hosts()
         .keys()
         .filter(|host| ctx.seen.is_absent(host) && !ctx.seen.is_machine(host))
-        .flat_map(|host| served(ctx, host));
+        .flat_map(|host| ctx.links.served_by(host));
     let served_by_stopped_guests = ctx
         .guests()
         .filter(|guest| !is_running(ctx, *guest))

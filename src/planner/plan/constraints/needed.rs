@@ -20,7 +20,6 @@ use crate::facts::guests::obstacle::uses_hardware_of_host;
 use crate::facts::input::host_mounts;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
-use crate::facts::storages::served::hosts_that_mount;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::ledger::RunningBackup;
 use crate::plan::context::PlanContext;
@@ -195,7 +194,7 @@ fn disk_user<'a>(
 /// none.
 pub fn serves_disks(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
     let is_listed = |name: &String| ctx.seen.storages.iter().any(|listed| listed.name == *name);
-    let is_mount = |name: &String| hosts_that_mount(ctx, name).next().is_some();
+    let is_mount = |name: &String| ctx.links.hosts_that_mount(name).next().is_some();
     let mut served = ctx.storage_servers.in_guest(server.vmid);
     served.any(|name| !is_pbs(ctx.seen, name) && (is_listed(name) || is_mount(name)))
 }

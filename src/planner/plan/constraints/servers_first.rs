@@ -14,7 +14,7 @@ use super::needs::{READINESS_CHECKED_EVERY, READY_TIMEOUT, missing_for_readiness
 use super::rules::recent_failure;
 use crate::facts::input::storage_servers::{Server, host_of};
 use crate::facts::storages::boot_order::{awaited_by, is_started_by_boot};
-use crate::facts::storages::served::{served, served_by_guest};
+use crate::facts::storages::served::served_by_guest;
 use crate::facts::{Guest, PlanResult, blocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
@@ -30,7 +30,7 @@ pub fn servers_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredSt
 
     // A machine may be woken for a guest that `spot` starts, or whose disks are not known.
     let machines = ctx.seen.machines.keys().filter(|machine| {
-        served(ctx, machine).iter().any(|storage| storage.host == host)
+        ctx.links.served_by(machine).iter().any(|storage| storage.host == host)
             && ctx.reasons(machine).iter().any(|reason| reason.code == ReasonCode::Storage)
     });
     let mut servers = awaited_by(ctx, host).into_iter().chain(machines.cloned().map(Server::Host));
@@ -74,7 +74,7 @@ fn enables_storage(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     !record.hooks.due.is_empty()
         && record.hooks.failure.is_none()
         && !record.is_frozen()
-        && served(ctx, host).iter().any(|storage| !storage.is_enabled)
+        && ctx.links.served_by(host).iter().any(|storage| !storage.is_enabled)
 }
 
 /// Whether a guest is being started or is booting, and has not had its time for that yet.

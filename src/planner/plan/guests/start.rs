@@ -19,7 +19,6 @@ use super::undo::{is_stopped_by_failed_move, target_after_failed_move};
 use crate::facts::backups::backup_resume;
 use crate::facts::input::guest_phase::start_unreported_until;
 use crate::facts::priority::outage;
-use crate::facts::storages::served::served;
 use crate::facts::windows::timed;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, leases};
 use crate::ledger::{
@@ -522,7 +521,7 @@ fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// An unavailable storage on `host` that the guest needs: a start without it would only fail.
 fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) -> Option<&'a str> {
-    let needed = ctx.storages_of(ctx.guest(vmid)?)?.for_start;
+    let needed = &ctx.storages_of(ctx.guest(vmid)?)?.for_start;
     ctx.seen
         .storages
         .iter()
@@ -537,7 +536,7 @@ fn waits_for_storage(ctx: &PlanContext<'_>, guest: Guest<'_>, name: &str) -> Blo
     let target = &guest.host;
     let absent_server = ctx.policy.hosts().keys().find(|server| {
         ctx.state(server).is_known_not_to_serve()
-            && served(ctx, server).iter().any(|storage| storage.name == name)
+            && ctx.links.served_by(server).iter().any(|storage| storage.name == name)
     });
 
     let Some(server) = absent_server else {

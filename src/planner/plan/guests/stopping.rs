@@ -17,7 +17,6 @@ use spot_model::Vmid;
 use spot_model::request::{Migration, Request};
 
 use crate::facts::input::storage_servers::is_on_network;
-use crate::facts::storages::served::hosts_that_mount;
 use crate::facts::{Blocker, Guest};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::needed::Interruption;
@@ -161,9 +160,10 @@ fn needs_others(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
 }
 
 fn uses_network_storage(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let mut storages = ctx.storages_of(guest).into_iter().flat_map(|storages| storages.in_use);
-    storages
-        .any(|name| is_on_network(ctx.seen, name) || hosts_that_mount(ctx, name).next().is_some())
+    let mut storages = ctx.storages_of(guest).into_iter().flat_map(|storages| &storages.in_use);
+    storages.any(|name| {
+        is_on_network(ctx.seen, name) || ctx.links.hosts_that_mount(name).next().is_some()
+    })
 }
 
 fn has_failed_to_stop(guest: Guest<'_>) -> bool {

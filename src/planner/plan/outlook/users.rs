@@ -7,7 +7,7 @@ use spot_model::HostName;
 use crate::facts::Guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::{mounts_served_at, served};
+use crate::facts::storages::served::mounts_served_at;
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::context::PlanContext;
@@ -74,7 +74,7 @@ fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -
     let is_machine = ctx.seen.is_machine(server);
     let mut user = User::new(ctx, server, host, Need::Nothing);
 
-    for storage in served(ctx, server).into_iter().filter(|storage| storage.host == host) {
+    for storage in ctx.links.served_by(server).iter().filter(|storage| storage.host == host) {
         let name = storage.name.as_str();
         let runs = |guest: &Guest<'_>| guest.record.is_in_service();
         let is_certain_user = |guest: Guest<'_>| {

@@ -12,7 +12,6 @@ use spot_model::{BackupJob, HostName, Vmid};
 
 use super::backup_hosts::{servers_of, sleeps_with_host, sleeps_with_storage};
 use super::repeated_backups::{is_repeated_on, server_off_at_boot};
-use crate::facts::storages::served::served;
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
 use crate::ledger::backup_wakes::JobNeeds;
@@ -79,9 +78,9 @@ fn own_guests<'a>(
 /// A guest that runs would keep the server of its disks on anyway.
 fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<BackupNeed<'a>> {
     let mut found = Vec::new();
-    for storage in served(ctx, host).into_iter().filter(|storage| !storage.is_always_needed) {
+    for storage in ctx.links.served_by(host).iter().filter(|storage| !storage.is_always_needed) {
         let is_on_it = |guest: &Guest<'_>| {
-            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(storage.name))
+            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
         };
         let users: Vec<_> = ctx.guests_on(storage.host).filter(is_on_it).collect();
         if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
@@ -92,7 +91,7 @@ fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<Bac
             let config = guest.facts(ctx.seen);
             is_covered(job, *guest)
                 && !guest.record.should_run()
-                && config.is_some_and(|config| config.needed_for_backup.contains(storage.name))
+                && config.is_some_and(|config| config.needed_for_backup.contains(&storage.name))
         });
         found.extend(stopped.map(|guest| BackupNeed::Disk {
             storage: storage.name.clone(),

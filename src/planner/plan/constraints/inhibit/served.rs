@@ -12,7 +12,7 @@ use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
 use super::{DrainPhase, must_go_off};
 use crate::facts::input::storage_servers::{StorageServer, is_pbs};
-use crate::facts::storages::served::{hosts_that_mount, is_available_to, mounts_served_at};
+use crate::facts::storages::served::{is_available_to, mounts_served_at};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
@@ -199,7 +199,8 @@ pub fn hosts_that_need_mount<'a>(
             || ctx.ledger.test_wakes.contains_key(other)
     };
 
-    hosts_that_mount(ctx, storage)
+    ctx.links
+        .hosts_that_always_need(storage)
         .filter(|by| *by != host && is_on_or_coming(by))
         .filter(|by| !must_go_off(ctx, host) && !waits_for_host(by))
         .collect()
