@@ -448,6 +448,18 @@ impl<'a> PlanContext<'a> {
             && self.stays_on_after_test(host)
     }
 
+    /// Whether `guest` is stopped only until the test wake of its host is over. Its servers on other
+    /// hosts stay on meanwhile.
+    pub fn is_stopped_for_test(&self, guest: Guest<'_>) -> bool {
+        self.ledger.test_wakes.contains_key(&guest.host)
+            && guest.record.should_run()
+            && guest
+                .record
+                .left_for_test
+                .as_ref()
+                .is_some_and(|(from, at)| *from == guest.host && self.now < *at + TEST_WAKE_TIMEOUT)
+    }
+
     /// Whether `host` stays on after its test wake. A lease does not count, because each lease says
     /// itself which guests come along. In a dry run a host stays on without a reason, unless a
     /// person has sent it off.

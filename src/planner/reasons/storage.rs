@@ -39,17 +39,24 @@ const MAX_UNMOUNT_TIME: Duration = Duration::from_secs(120);
 /// PVE has started the guests of a host within this time after its boot.
 const MAX_STARTUP_TIME: Duration = Duration::from_secs(900);
 
+/// Says whether a stopped guest that should run will use its storages while its host is on for its
+/// present reasons.
+pub type WillUse<'w> = &'w dyn Fn(Guest<'_>) -> bool;
+
 /// The reasons of `server`, given those of the cluster's hosts.
 pub fn reasons(
     facts: &Facts<'_>,
     server: &HostName,
     hosts: &BTreeMap<HostName, DesiredState>,
+    will_use: WillUse<'_>,
 ) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = facts
         .links
         .served_by(server)
         .iter()
-        .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(storage.host)))
+        .filter_map(|storage| {
+            reason_to_serve(facts, server, storage, hosts.get(storage.host), will_use)
+        })
         .chain(undone_sleep(facts, server))
         .collect();
     if reasons.is_empty() || outage::suspends(facts, server) {
@@ -78,7 +85,7 @@ pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
             .links
             .served_by(machine)
             .iter()
-            .any(|storage| reason_to_serve(facts, machine, storage, None).is_some())
+            .any(|storage| reason_to_serve(facts, machine, storage, None, &|_| false).is_some())
 }
 
 /// The reason that one host's use of a storage gives its server. `user` is the desired state of
@@ -88,6 +95,7 @@ fn reason_to_serve(
     server: &HostName,
     storage: &ServedStorage<'_>,
     user: Option<&DesiredState>,
+    will_use: WillUse<'_>,
 ) -> Option<Reason> {
     let host = storage.host;
     let reasons: &[Reason] = match user {
@@ -107,7 +115,11 @@ fn reason_to_serve(
     let guest = facts
         .guests_on(host)
         .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(&storage.name)))
-        .find(|guest| guest_needs_server(facts, *guest, server, storage, reasons, wanted_since));
+        .find(|guest| {
+            let is_due =
+                || wanted_since.is_some() && timed::should_run(facts, *guest) && will_use(*guest);
+            guest_needs_server(facts, *guest, server, storage, reasons, wanted_since, is_due)
+        });
     let Some(guest) = guest else {
         let guest = facts
             .guests_on(host)
@@ -190,7 +202,8 @@ fn may_need(
 }
 
 /// Whether a guest with a disk on a storage of `server` is a reason for that server now.
-/// `host_reasons` and `host_wanted_since` describe the guest's own host.
+/// `host_reasons` and `host_wanted_since` describe the guest's own host, and `is_due` says whether
+/// `spot` starts the guest or PVE backs it up.
 fn guest_needs_server(
     facts: &Facts<'_>,
     guest: Guest<'_>,
@@ -198,6 +211,7 @@ fn guest_needs_server(
     storage: &ServedStorage<'_>,
     host_reasons: &[Reason],
     host_wanted_since: Option<Timestamp>,
+    is_due: impl Fn() -> bool,
 ) -> bool {
     // A machine stays on for as long as the guest may be running.
     if facts.seen.is_machine(server) && guest.status.may_run() {
@@ -212,17 +226,7 @@ fn guest_needs_server(
         return true;
     }
     // Somebody has asked for this very guest.
-    if host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) {
-        return true;
-    }
-    // A wake for upkeep starts only the guests with "Start at boot", and those that they need.
-    let is_only_upkeep = host_reasons.iter().all(|reason| reason.source == ReasonSource::Upkeep);
-    let has_users = facts.dependencies.users_of(guest.vmid).next().is_some();
-    if is_only_upkeep && !starts_at_boot(facts, guest) && !has_users {
-        return false;
-    }
-    // The guest is due to be started, and its host has a reason to be on.
-    host_wanted_since.is_some() && timed::should_run(facts, guest)
+    host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) || is_due()
 }
 
 fn is_active(facts: &Facts<'_>, storage: &ServedStorage<'_>) -> bool {

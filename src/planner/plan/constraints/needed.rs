@@ -164,10 +164,15 @@ fn is_known_whether_it_serves(
 
 /// The guests that need this one, and run or are about to.
 pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<Item = Guest<'a>> {
-    ctx.dependencies
-        .users_of(needed)
-        .filter_map(|vmid| ctx.guest(vmid))
-        .filter(|user| may_be_running(ctx, *user) || ctx.needs.about_to_start.contains(&user.vmid))
+    let is_back_soon = move |user: Guest<'_>| {
+        ctx.is_stopped_for_test(user)
+            && ctx.guest(needed).is_some_and(|server| server.host != user.host)
+    };
+    ctx.dependencies.users_of(needed).filter_map(|vmid| ctx.guest(vmid)).filter(move |user| {
+        may_be_running(ctx, *user)
+            || ctx.needs.about_to_start.contains(&user.vmid)
+            || is_back_soon(*user)
+    })
 }
 
 /// Whether `spot` has asked this guest to stop, and waits for that.

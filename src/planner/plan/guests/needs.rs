@@ -13,6 +13,7 @@ use spot_model::{HostName, Vmid};
 
 use super::stopping::shutdown;
 use super::{preempt, start};
+use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
@@ -35,12 +36,34 @@ use crate::plan::servers;
 use crate::reasons::reason::wake_blocks;
 use crate::reasons::{Reason, ReasonSource, storage};
 
-/// Notes the guests that are started for others, and gives their hosts a reason to be on.
+/// Notes the guests that are started for others, and gives their hosts a reason to be on. Those
+/// hosts may start further guests with needs, so this is repeated until nothing is new.
 pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
     let users: Vec<_> =
         draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
-    let mut reasons = start_for_mounts(draft);
-    for user in &users {
+
+    let mut needed_hosts = BTreeSet::new();
+    loop {
+        let known = (needed_hosts.len(), draft.needs.to_start.len());
+        let mut reasons = start_for_mounts(draft);
+        reasons.extend(start_for_guests(draft, &users));
+
+        for (host, reason) in reasons {
+            if needed_hosts.insert(host.clone()) {
+                draft.add_reason(&host, reason);
+            }
+        }
+        if known == (needed_hosts.len(), draft.needs.to_start.len()) {
+            return report(&draft.context(), &users);
+        }
+        servers::add_reasons(draft);
+    }
+}
+
+/// Notes the guests that are started for these `users`, and returns the reasons of their hosts.
+fn start_for_guests(draft: &mut PlanDraft<'_>, users: &[Guest<'_>]) -> Vec<(HostName, Reason)> {
+    let mut reasons = Vec::new();
+    for user in users {
         let ctx = &draft.context();
         if !is_active(ctx, *user) {
             continue;
@@ -59,9 +82,7 @@ pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
         }
         draft.needs.to_start.extend(stopped);
     }
-
-    add_reasons(draft, reasons);
-    report(&draft.context(), &users)
+    reasons
 }
 
 /// Notes the guests that are started because another host mounts their shares without PVE, and
@@ -118,6 +139,21 @@ fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let is_due_to_stop =
         timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
     goes_with_host || is_due_to_stop
+}
+
+/// Whether a stopped guest that should run will use its storages: it is started, or its host is on
+/// for its backup. Many reasons of a host start only one guest, or none.
+pub fn will_use_storages(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_backed_up = || {
+        ctx.reasons(&guest.host).iter().any(Reason::for_backups)
+            && jobs_of(ctx, guest).next().is_some()
+    };
+    guest.phase.may_be_up()
+        || guest.has_schedule()
+        || ctx.needs.to_start.contains(&guest.vmid)
+        || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
+        || is_due_to_start(ctx, guest)
+        || is_backed_up()
 }
 
 /// Whether a stopped guest is to be started, now or as soon as its host is ready.
@@ -182,19 +218,6 @@ fn needed_since(ctx: &PlanContext<'_>, user: Guest<'_>) -> Timestamp {
         .min();
     let last_event = user.record.last_event_at();
     leased.max(brought).max(last_event).or(ctx.ledger.started).unwrap_or(ctx.now)
-}
-
-/// Adds one reason for each host, and those of the machines whose storages these hosts need.
-fn add_reasons(draft: &mut PlanDraft<'_>, reasons: Vec<(HostName, Reason)>) {
-    let mut hosts = BTreeSet::new();
-    for (host, reason) in reasons {
-        if hosts.insert(host.clone()) {
-            draft.add_reason(&host, reason);
-        }
-    }
-    if !hosts.is_empty() {
-        servers::add_reasons(draft);
-    }
 }
 
 /// Reports circles of needs, names that fit no guest, and guests that run without one that they

@@ -103,7 +103,8 @@ pub fn storage_user<'a>(
     let mut unknown = Vec::new();
     for guest in guests.filter(|guest| is_available_to(ctx, storage, &guest.host) || uses(*guest)) {
         // Its host cannot be asked, so the last known configuration counts.
-        if may_run_out_of_reach(ctx, guest) && uses(guest) {
+        let is_back_soon = guest.host != *host && ctx.is_stopped_for_test(guest);
+        if (may_run_out_of_reach(ctx, guest) || is_back_soon) && uses(guest) {
             return Ok(Some(guest));
         }
         let may_use_disks = guest.status.may_run() || may_be_running(ctx, guest);
