@@ -207,9 +207,8 @@ impl HostWeek {
             host_week.ever.extend(weekly.ever());
         }
 
-        let BackupRuns { all: backups, need_window: mut jobs_that_need_window } =
-            backup_runs(home, host, &guests.all);
-        jobs_that_need_window.extend(replication_runs(home, host));
+        let backups = backup_runs(home, host, &guests.all);
+        let jobs_that_need_window = replication_runs(home, host);
         host_week.jobs = &backups | &jobs_that_need_window;
         host_week.needed.extend(week::with_margins(&jobs_that_need_window));
         host_week
@@ -402,15 +401,8 @@ fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
 }
 
 /// The half hours in which backups of a host's guests begin.
-struct BackupRuns {
-    all: HalfHours,
-    /// The runs of jobs that write to no storage. `upkeep` wakes no host for those.
-    need_window: HalfHours,
-}
-
-fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> BackupRuns {
+fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> HalfHours {
     let mut all = HalfHours::new();
-    let mut need_window = HalfHours::new();
     let pool = |vmid: &Vmid| home.findings.seen.guests.get(vmid)?.pool.as_deref();
     for job in home.findings.backups() {
         let here = job.node.as_ref().is_none_or(|node| node == host);
@@ -420,11 +412,8 @@ fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> B
 
         let next = job.next_run.map(|at| half_hour(at, &home.zone));
         all.extend(runs(home, &job.schedule).unwrap_or_else(|| next.into_iter().collect()));
-        if job.storage.is_none() && !job.repeats {
-            need_window.extend(runs(home, &job.schedule).unwrap_or_default());
-        }
     }
-    BackupRuns { all, need_window }
+    all
 }
 
 /// When rare replications need `host` as their source or target.

@@ -19,11 +19,6 @@ pub const ROWS: &[Row] = &[
         "set `upkeep: true` for {host}, or move {job} to a time at which {host} is on",
         "",
     ),
-    (
-        "remedy/backup_to_storage",
-        "let {job} write to a storage instead of a directory, so that spot can wake {host} for it",
-        "",
-    ),
     ("remedy/another_host", "wake another host for it (spot up HOST), or stop guest {vmid}", ""),
     ("remedy/restore_ends", "wait until the restore has finished", ""),
     ("remedy/backup_ends", "wait until the backup has finished", ""),

@@ -18,7 +18,8 @@ use super::{HostName, Vmid};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupJob {
     pub id: String,
-    /// `None` if it writes to a directory on its host.
+    /// The storage to which it writes. For a directory on its host, that is the path or
+    /// [`SOME_DIRECTORY`]. `None` until the defaults of the hosts have been filled in.
     pub storage: Option<String>,
     /// A systemd calendar event, as configured in PVE.
     pub schedule: String,
@@ -62,6 +63,14 @@ pub struct BackupDefaults {
 
 /// Where PVE writes a backup if neither its job nor `/etc/vzdump.conf` names a place.
 pub const DEFAULT_STORAGE: &str = "local";
+
+/// Stands for a storage if `/etc/vzdump.conf` names a directory. No storage can have this name.
+pub const SOME_DIRECTORY: &str = "a directory";
+
+/// Whether the `storage` of a job is a directory instead of a storage of PVE.
+pub fn is_directory(storage: &str) -> bool {
+    storage.starts_with('/') || storage == SOME_DIRECTORY
+}
 
 /// Where a host writes the backups of a job that names no place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

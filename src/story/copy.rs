@@ -14,6 +14,7 @@ use jiff::Timestamp;
 pub use names::{NameKind, Names, is_word};
 use names::{further_bridges, is_technical, is_version};
 use serde_json::{Value, json};
+use spot_model::backup::is_directory;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::processor::CpuVendor;
 use spot_model::{
@@ -311,7 +312,7 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
         entry["next-run"] = next.as_second().into();
     }
 
-    if let Some(storage) = &job.storage {
+    if let Some(storage) = job.storage.as_ref().filter(|storage| !is_directory(storage)) {
         entry["storage"] = names(NameKind::Storage, storage).into();
     } else {
         entry["dumpdir"] = "/mnt/backups".into();

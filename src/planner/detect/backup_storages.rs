@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use spot_model::backup::DEFAULT_STORAGE;
+use spot_model::backup::{DEFAULT_STORAGE, SOME_DIRECTORY};
 use spot_model::{Answer, BackupJob, BackupTarget, HostName, Observation, Question};
 use spot_policy::Policy;
 
@@ -60,7 +60,7 @@ fn storage_of(
     let of_its_node = job.node.as_ref().and_then(|node| targets.get(node));
     match of_its_node.or_else(|| targets.values().max_by_key(importance)) {
         Some(BackupTarget::Storage(name)) => Some(name.clone()),
-        Some(BackupTarget::Directory) => None,
+        Some(BackupTarget::Directory) => Some(SOME_DIRECTORY.to_owned()),
         None => Some(DEFAULT_STORAGE.to_owned()),
     }
 }

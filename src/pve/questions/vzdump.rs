@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use spot_model::backup::is_directory;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{Answer, BackupDefaults, BackupJob, HostName};
 
@@ -45,8 +46,11 @@ impl ApiJob<'_> {
         let endpoints = self.context.endpoints();
 
         let jobs = self.at(&to, self.context.client.backup_jobs(&to)).await?;
-        let storages: BTreeSet<Option<String>> =
-            jobs.into_iter().filter(|job| job.enabled).map(|job| job.storage).collect();
+        let storages: BTreeSet<Option<String>> = jobs
+            .into_iter()
+            .filter(|job| job.enabled)
+            .map(|job| job.storage.filter(|storage| !is_directory(storage)))
+            .collect();
 
         let mut refusal = "no backup job is enabled".to_owned();
         for storage in storages {

@@ -274,7 +274,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
             whose: whose(&entry),
             id: entry.id.ok_or("a backup job without an id")?,
             inherits_storage: entry.storage.is_none() && entry.dumpdir.is_none(),
-            storage: entry.storage,
+            storage: entry.storage.or(entry.dumpdir),
             schedule: entry.schedule,
             node: entry.node.filter(|node| !node.is_empty()),
             // PVE omits the field if the job is enabled.

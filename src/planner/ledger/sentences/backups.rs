@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use spot_model::backup::SOME_DIRECTORY;
 use spot_model::{BackupDefaults, BackupJob, BackupTarget, HostName, Vmid};
 
 use crate::ledger::backup_results::JobResult;
@@ -26,7 +27,7 @@ pub(super) fn defaults(host: &HostName, defaults: &BackupDefaults) -> String {
 /// The next run of each job that has one.
 pub(super) fn next_runs(jobs: &[BackupJob]) -> String {
     let next = |job: &BackupJob| {
-        let storage = job.storage.as_deref().unwrap_or("a directory");
+        let storage = job.storage.as_deref().unwrap_or(SOME_DIRECTORY);
         job.next_run.map(|at| format!("{} to {storage} at {at}", job.id))
     };
     let coming: Vec<String> = jobs.iter().filter_map(next).collect();

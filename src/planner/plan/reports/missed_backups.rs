@@ -156,9 +156,7 @@ fn missed_without(
     let missed = needs(ctx, voters, host, job, at).into_iter().find_map(describe)?;
 
     let settings = ctx.policy.host(host)?;
-    Some(if job.storage.is_none() {
-        missed.remedy(phrase!(CAUSES, "remedy/backup_to_storage", host, job = id))
-    } else if settings.can_wake() {
+    Some(if settings.can_wake() {
         missed.remedy(phrase!(CAUSES, "remedy/backup_upkeep", host, job = id))
     } else {
         missed
@@ -291,7 +289,7 @@ pub(super) fn relies_on(
     at: Timestamp,
 ) -> bool {
     let may_sleep = ctx.policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
-    if !may_sleep || job.storage.is_none() {
+    if !may_sleep {
         return false;
     }
 
