@@ -221,6 +221,11 @@ impl World {
             return;
         }
 
+        if self.is_below_dead_mount(job.text("dumpdir"), host) {
+            self.tally.backups_failed += u32::from(guest_count > 0);
+            return self.backup_fails(host, "dumpdir does not exist");
+        }
+
         match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
             None if guest_count == 0 => self.back_up(host, guests, mode, Duration::ZERO),
             None => {

@@ -67,7 +67,7 @@ use spot_planner::ledger::Entry;
 use spot_policy::Policy;
 pub use times::StoryCalendar;
 pub use truth::{GroundTruth, GuestTruth, TruthRow};
-pub use warnings::{unexpected_warnings, vacuous_expectations};
+pub use warnings::{unexpected_warnings, unreported_backup_failure, vacuous_expectations};
 
 /// A home read from a bundle.
 pub struct BundledHome {

@@ -20,7 +20,8 @@ use std::rc::Rc;
 use libtest_mimic::{Arguments, Failed, Trial};
 use spot_story::play::Pace;
 use spot_story::{
-    Story, block_on_local, judge, record_beside, unexpected_warnings, vacuous_expectations,
+    Story, block_on_local, judge, record_beside, unexpected_warnings, unreported_backup_failure,
+    vacuous_expectations,
 };
 use spot_testkit::files::File;
 use spot_testkit::statements::{ClaimCounts, Statements};
@@ -108,6 +109,7 @@ fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
 
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
+    failed.extend(unreported_backup_failure(story, &record));
     failed.extend(statements.failures(story));
     failed.extend(vacuous_expectations(story, &record));
     if !failed.is_empty() {

@@ -2,3 +2,4 @@
 
 pub mod backup_needs;
 pub mod backup_resume;
+pub mod job_storages;

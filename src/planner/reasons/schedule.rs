@@ -2,6 +2,7 @@
 
 pub mod time_off;
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -19,7 +20,7 @@ use crate::facts::windows::timed;
 use crate::ledger::SHORTEST_SLEEP;
 
 /// On a host that is on already, a backup server gets at least this long to start.
-const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
+pub(crate) const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
@@ -147,8 +148,13 @@ fn backup_servers(
     }
 
     let mut servers = backup_needs::servers_on(facts, host, window.policy);
+    for job in backup_needs::jobs_for(facts, host, window.policy) {
+        servers.extend(backup_needs::possible_servers(facts, job, host));
+    }
     servers.retain(|server| timed::should_run(facts, *server));
-    let guests: Vec<_> = servers.iter().map(|server| GuestScope::Only(server.vmid)).collect();
+
+    let vmids: BTreeSet<_> = servers.iter().map(|server| server.vmid).collect();
+    let guests: Vec<_> = vmids.into_iter().map(GuestScope::Only).collect();
     if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 

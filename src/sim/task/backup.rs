@@ -7,6 +7,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::{Caller, EXIT_OK, SHORT, Step, TaskAction, TaskId};
 use crate::guests::GuestRunState;
 use crate::interruptions::BackupMode;
+use crate::needs::Storages;
 use crate::world::World;
 
 impl World {
@@ -24,11 +25,12 @@ impl World {
         }
         let Some(next) = left.next() else {
             let has_failed = self.tasks[&id].has_backup_errors;
+            self.tally.backup_tasks_failed += u32::from(has_failed);
             return self.end_task(id, if has_failed { "job errors" } else { EXIT_OK });
         };
 
         let now = self.now;
-        let takes = self.may_back_up(next).and_then(|()| {
+        let takes = self.may_back_up(next, mode).and_then(|()| {
             self.interrupt_for_backup(id, next, mode, each)
                 .ok_or_else(|| "it cannot be stopped".to_owned())
         });
@@ -57,12 +59,17 @@ impl World {
 
     /// vzdump cannot lock a guest that is locked already, such as a hibernated VM
     /// (`PVE/AbstractConfig.pm`). It would wait for another backup, so that lock does not count.
-    fn may_back_up(&self, vmid: Vmid) -> Result<(), String> {
+    /// It also needs the disks, and for a VM that it starts, all that the start needs.
+    fn may_back_up(&self, vmid: Vmid, mode: BackupMode) -> Result<(), String> {
         let guest = self.guests.get(&vmid).ok_or_else(|| format!("unable to find VM '{vmid}'"))?;
-        match guest.lock.as_deref() {
-            None | Some("backup") => Ok(()),
-            Some(lock) => Err(format!("VM is locked ({lock})")),
+        if let Some(lock) = guest.lock.as_deref().filter(|lock| *lock != "backup") {
+            return Err(format!("VM is locked ({lock})"));
         }
+
+        let is_started = guest.kind == GuestKind::Vm
+            && (guest.run == GuestRunState::Stopped || mode == BackupMode::Stop);
+        let needed = if is_started { Storages::ForStart } else { Storages::OfDisks };
+        self.offline_storage(guest, needed).map_or(Ok(()), Err)
     }
 
     /// Backs up several guests of one host, one at a time.
@@ -87,6 +94,7 @@ impl World {
     /// A backup that fails before it begins.
     pub(crate) fn backup_fails(&mut self, host: &HostName, why: &str) {
         let id = self.begin_task(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
+        self.tally.backup_tasks_failed += 1;
         self.log_event(host.as_str(), format!("a backup failed: {why}"));
         self.queue_task_step(id, SHORT, Step::Fail(why.to_owned()));
     }

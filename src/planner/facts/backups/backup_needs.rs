@@ -8,6 +8,8 @@ use std::time::Duration;
 use spot_model::{BackupJob, HostName, Vmid};
 
 use super::backup_resume::{is_hibernated_by_spot, jobs_of};
+use super::job_storages::{covered_on, hosts_with_task, needed_on, read_for, targets};
+use crate::facts::input::storage_servers::Source;
 use crate::facts::{Facts, Guest};
 
 /// The time that a guest is given from its start until it serves, unless its startup delay in PVE
@@ -18,42 +20,64 @@ const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 
 /// The guests that serve a storage which `job` uses.
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
+    if facts.dependencies.servers().next().is_none() {
+        return Vec::new();
+    }
+
+    let targets = targets(facts, job);
+    let covered: Vec<_> = hosts_with_task(facts, job)
+        .flat_map(|host| covered_on(facts, job, host))
+        .map(|guest| (guest, read_for(facts, job, guest)))
+        .collect();
+
+    // The configurations on a sleeping host cannot be read, so any guest that went to sleep beside
+    // the server may have a disk there.
+    let is_read = |server: Guest<'_>, storage: &str| {
+        covered.iter().filter(|(guest, _)| guest.vmid != server.vmid).any(
+            |(guest, read)| match read {
+                Some(storages) => storages.contains(storage),
+                None => guest.host == server.host && guest.record.should_run(),
+            },
+        )
+    };
+
     facts
         .dependencies
         .servers()
         .filter_map(|(storage, vmid)| {
             let server = facts.guest(vmid)?;
-            let is_used = job.storage.as_ref() == Some(storage)
-                || backs_up_disk_on(facts, job, server, storage);
-            is_used.then_some(server)
+            (targets.contains(storage.as_str()) || is_read(server, storage)).then_some(server)
         })
         .collect()
 }
 
-/// Whether `job` backs up a guest with a disk on this storage of `server`. The configurations on a
-/// sleeping host cannot be read, so any guest that went to sleep beside the server may have one.
-fn backs_up_disk_on(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
-    let is_covered = |guest: &Guest<'_>| {
-        guest.vmid != server.vmid && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
+/// The guests of `host`, if `job` needs a storage that was seen to fail when they stopped. Any of
+/// them may be its server.
+pub fn possible_servers<'a>(facts: &Facts<'a>, job: &BackupJob, host: &HostName) -> Vec<Guest<'a>> {
+    let is_needed = |storage: &str| {
+        hosts_with_task(facts, job).any(|user| needed_on(facts, job, user).contains(storage))
     };
-    facts.guests().filter(is_covered).any(|guest| match facts.seen.guest_facts(guest.vmid) {
-        Some(config) => config.needed_for_backup.contains(storage),
-        None => guest.host == server.host && guest.record.should_run(),
-    })
+    let mut served = facts.storage_servers.on_host(host);
+    if served.any(|found| found.source == Source::Experience && is_needed(&found.storage)) {
+        facts.guests_on(host).collect()
+    } else {
+        Vec::new()
+    }
 }
 
-/// The guests of `host` that the backups of its `policy` need.
-pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<Guest<'a>> {
+/// The jobs for which `policy` has `host` on.
+pub fn jobs_for<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<&'a BackupJob> {
     let Some((_, backups)) = facts.policy.backups(host).find(|(name, _)| *name == policy) else {
         return Vec::new();
     };
 
-    let jobs = facts
-        .ledger
-        .backups
-        .jobs
-        .iter()
-        .filter(|job| job.enabled && job.storage.as_ref() == Some(&backups.storage));
+    let jobs = facts.ledger.backups.jobs.iter();
+    jobs.filter(|job| job.enabled && job.storage.as_ref() == Some(&backups.storage)).collect()
+}
+
+/// The guests of `host` that the backups of its `policy` need.
+pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<Guest<'a>> {
+    let jobs = jobs_for(facts, host, policy).into_iter();
     let mut servers: Vec<_> = jobs.flat_map(|job| servers_for(facts, job)).collect();
     servers.retain(|server| server.preferred_hosts().contains(host));
     servers.sort_by_key(|server| server.vmid);

@@ -16,6 +16,7 @@ use super::inhibit::served::{hosts_that_need_mount, storage_user, storages_are_r
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
+use crate::facts::backups::job_storages::hosts_backing_up_with;
 use crate::facts::guests::obstacle::uses_hardware_of_host;
 use crate::facts::input::host_mounts;
 use crate::facts::input::storage_servers::is_pbs;
@@ -217,13 +218,12 @@ fn no_backup_or_restore(
     interruption: Interruption,
 ) -> PlanResult {
     let served: Vec<_> = ctx.storage_servers.in_guest(server.vmid).collect();
-    let backup = ctx.ledger.backups.running.values().find_map(|backup| {
-        let storage = served.iter().find(|name| backup.storages.contains(**name))?;
-        Some((storage, &backup.host))
-    });
+    let backup = served
+        .iter()
+        .find_map(|storage| Some((storage, hosts_backing_up_with(ctx, storage).next()?)));
 
     let blocked = if let Some((storage, on)) = backup {
-        let why = format!("serves storage {storage}, to which a backup on {on} writes");
+        let why = format!("serves storage {storage}, which a backup on {on} uses");
         still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
     } else if let Some(storage) = served.first()
         && let Some(task) = running_tasks(ctx).find(|task| is_backup_without_job(ctx, task))

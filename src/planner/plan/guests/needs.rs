@@ -13,6 +13,7 @@ use spot_model::{HostName, Vmid};
 
 use super::stopping::shutdown;
 use super::{preempt, start};
+use crate::facts::backups::backup_needs::{possible_servers, servers_for};
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
@@ -22,6 +23,7 @@ use crate::facts::storages::boot_order::is_started_by_boot;
 use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Guest, blocked};
+use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::{
     Interruption, active_users, is_unneeded, nothing_goes_first,
@@ -34,6 +36,7 @@ use crate::plan::constraints::shutdown::yields;
 use crate::plan::context::{PlanContext, PlanDraft, PlannedMove, StageOutput};
 use crate::plan::servers;
 use crate::reasons::reason::wake_blocks;
+use crate::reasons::schedule::SERVERS_START_AHEAD;
 use crate::reasons::{Reason, ReasonSource, storage};
 
 /// Notes the guests that are started for others, and gives their hosts a reason to be on. Those
@@ -41,6 +44,9 @@ use crate::reasons::{Reason, ReasonSource, storage};
 pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
     let users: Vec<_> =
         draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
+
+    let for_backups = needed_for_backups(&draft.context());
+    draft.needs.to_start.extend(for_backups);
 
     let mut needed_hosts = BTreeSet::new();
     loop {
@@ -93,16 +99,7 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
     let mut servers = Vec::new();
     for server in ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid)) {
         let host = &server.host;
-        // Mounts do not hold up such a power-off, so they must not undo it either.
-        let is_sent_off = ctx.seen.is_member(host) && must_go_off(ctx, host);
-        let may_start = !is_running(ctx, server)
-            && server.record.should_run()
-            && timed::why_stopped_by_signal(ctx, server).is_none()
-            && !ctx.left_alone(host)
-            && !ctx.drained_by_command(host)
-            && !is_sent_off
-            && outage::against_use(ctx, host, Some(server)).is_none();
-        if !may_start {
+        if !server.record.should_run() || !may_start_as_server(ctx, server) {
             continue;
         }
 
@@ -118,6 +115,37 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
 
     draft.needs.to_start.extend(servers);
     reasons
+}
+
+/// The stopped servers of a job that is about to run on their host, whatever that host is on for.
+fn needed_for_backups(ctx: &PlanContext<'_>) -> Vec<Vmid> {
+    let mut needed = Vec::new();
+    for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
+        let Some(at) = job.next_run else { continue };
+        let hosts = ctx.policy.hosts().keys().filter(|host| waits_for_next_run(ctx, host, job));
+        for host in hosts {
+            let servers = servers_for(ctx, job).into_iter().chain(possible_servers(ctx, job, host));
+            let due = servers
+                .filter(|server| server.host == *host && ctx.should_run(*server))
+                .filter(|server| may_start_as_server(ctx, *server))
+                .filter(|_| ctx.set_timer(at - SERVERS_START_AHEAD).has_expired());
+            needed.extend(due.map(|server| server.vmid));
+        }
+    }
+    needed
+}
+
+/// Whether a server is stopped, and nothing keeps it from being started for a mount or a backup.
+fn may_start_as_server(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
+    let host = &server.host;
+    // Mounts do not hold up such a power-off, so they must not undo it either.
+    let is_sent_off = ctx.seen.is_member(host) && must_go_off(ctx, host);
+    !is_running(ctx, server)
+        && timed::why_stopped_by_signal(ctx, server).is_none()
+        && !ctx.left_alone(host)
+        && !ctx.drained_by_command(host)
+        && !is_sent_off
+        && outage::against_use(ctx, host, Some(server)).is_none()
 }
 
 /// Whether a guest runs and goes on running, or is to be started.

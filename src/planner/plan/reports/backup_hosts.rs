@@ -7,6 +7,7 @@ use spot_policy::Policy;
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
+use crate::facts::backups::job_storages::targets;
 use crate::facts::input::upkeep_runs::UpkeepRun;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
@@ -22,8 +23,12 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
 
     let is_backup_machine =
         ctx.policy.is_on_for_backups(host, storage) && ctx.seen.is_machine(host);
-    is_backup_machine
-        || ctx.storage_servers.is_on_host(host, storage)
+    is_backup_machine || targets(ctx, job).iter().any(|target| goes_with_host(ctx, host, target))
+}
+
+/// Whether `host` serves `storage`, itself or by a guest that sleeps with it.
+pub(super) fn goes_with_host(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> bool {
+    ctx.storage_servers.is_on_host(host, storage)
         || servers_of(ctx, storage)
             .any(|server| server.host == *host && sleeps_with_host(ctx, server))
 }

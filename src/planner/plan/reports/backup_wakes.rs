@@ -10,8 +10,11 @@ use spot_messages::ReasonCode;
 use spot_messages::problems::Flag;
 use spot_model::{BackupJob, HostName, Vmid};
 
-use super::backup_hosts::{servers_of, sleeps_with_host, sleeps_with_storage};
+use super::backup_hosts::{goes_with_host, servers_of, sleeps_with_host, sleeps_with_storage};
 use super::repeated_backups::{is_repeated_on, server_off_at_boot};
+use crate::facts::backups::job_storages::{
+    covered_on, hosts_with_task, read_for, targets, written,
+};
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
 use crate::ledger::backup_wakes::JobNeeds;
@@ -68,36 +71,48 @@ fn own_guests<'a>(
     }
 
     // PVE repeats the run while a server among the guests of the same host is still booting.
-    let own_server = servers_of(ctx, job.storage.as_deref().unwrap_or_default())
+    let own_server = targets(ctx, job)
+        .into_iter()
+        .flat_map(|storage| servers_of(ctx, storage))
         .find(|server| server.host == *host && sleeps_with_host(ctx, *server))
         .map(|server| format!("guest {}", server.vmid));
     let late_server = own_server.or_else(|| server_off_at_boot(ctx, voters, host, job, at))?;
     Some(BackupNeed::Guests { guests, late_server: Some(late_server) })
 }
 
-/// A guest that runs would keep the server of its disks on anyway.
+/// A guest that runs would keep the server of its disks on anyway, and so would a host that always
+/// needs it.
 fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<BackupNeed<'a>> {
-    let mut found = Vec::new();
-    for storage in ctx.links.served_by(host).iter().filter(|storage| !storage.is_always_needed) {
-        let is_on_it = |guest: &Guest<'_>| {
-            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
-        };
-        let users: Vec<_> = ctx.guests_on(storage.host).filter(is_on_it).collect();
-        if users.iter().any(|user| user.record.runs().is_some() || user.phase.is_running()) {
-            continue;
-        }
+    if ctx.storage_servers.at(ctx.seen, host).next().is_none() {
+        return Vec::new();
+    }
 
-        let stopped = users.into_iter().find(|guest| {
-            let config = guest.facts(ctx.seen);
-            is_covered(job, *guest)
-                && !guest.record.should_run()
-                && config.is_some_and(|config| config.needed_for_backup.contains(&storage.name))
-        });
-        found.extend(stopped.map(|guest| BackupNeed::Disk {
-            storage: storage.name.clone(),
-            guest: guest.vmid,
-            on: storage.host.clone(),
-        }));
+    let mut found = Vec::new();
+    for on in hosts_with_task(ctx, job).filter(|on| *on != host) {
+        let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.phase.is_running();
+        let running = ctx.guests_on(on).filter(runs).filter_map(|guest| ctx.storages_of(guest));
+        let mut accounted_for: BTreeSet<&str> = running.flat_map(|known| known.needed()).collect();
+        let always_needed = ctx
+            .links
+            .served_by(host)
+            .iter()
+            .filter(|served| served.host == on && served.is_always_needed);
+        accounted_for.extend(always_needed.map(|served| served.name.as_str()));
+
+        // A guest that should run on a host that is on is about to be started.
+        let stays_stopped = |guest: &Guest<'_>| {
+            !runs(guest)
+                && (!guest.record.should_run()
+                    || !ctx.reasons(on).iter().any(|reason| reason.brings(guest.vmid)))
+        };
+        for guest in covered_on(ctx, job, on).filter(stays_stopped) {
+            for storage in read_for(ctx, job, guest).unwrap_or_default() {
+                if accounted_for.insert(storage) && goes_with_host(ctx, host, storage) {
+                    let storage = storage.to_owned();
+                    found.push(BackupNeed::Disk { storage, guest: guest.vmid, on: on.clone() });
+                }
+            }
+        }
     }
     found
 }
@@ -119,9 +134,11 @@ fn job_needs(ctx: &PlanContext<'_>, voters: &VoteOutlook, host: &HostName) -> Jo
         for need in needs(ctx, voters, host, job, at) {
             match need {
                 BackupNeed::Storage => {
-                    let others =
-                        ctx.guests().filter(|guest| guest.host != *host && is_covered(job, *guest));
-                    users.extend(others.map(|guest| guest.seen.host.clone()));
+                    let writes_there = |user: &&HostName| {
+                        let written = written(ctx, storage, user);
+                        *user != host && written.iter().any(|name| goes_with_host(ctx, host, name))
+                    };
+                    users.extend(hosts_with_task(ctx, job).filter(writes_there).cloned());
                 }
                 BackupNeed::Guests { .. } => users.extend([host.clone()]),
                 BackupNeed::Disk { on, .. } => users.extend([on]),

@@ -141,6 +141,8 @@ fn missed_without(
                 }
             }
             BackupNeed::Disk { on, .. } if sleeps_through(ctx, voters, &on, job) => return None,
+            // It is started with its host, and then wakes the server.
+            BackupNeed::Disk { guest, .. } if ctx.ledger.guest(guest).should_run() => return None,
             BackupNeed::Disk { storage, guest, .. } => {
                 blocked!(
                     "backup_missed/disks",

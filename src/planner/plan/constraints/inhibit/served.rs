@@ -11,6 +11,7 @@ use super::answers::{ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, ju
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
 use super::{DrainPhase, must_go_off};
+use crate::facts::backups::job_storages::hosts_backing_up_with;
 use crate::facts::input::storage_servers::{StorageServer, is_pbs};
 use crate::facts::storages::served::{is_available_to, mounts_served_at};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
@@ -152,13 +153,9 @@ pub fn storage_user<'a>(
 fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, served: &StorageServer) -> PlanResult {
     let storage = served.storage.as_str();
     if !served.takes_backups(ctx.seen) {
-        // Even with `busy_when: guests`, a job that is known to write there is not cut off.
-        let mut running = ctx.ledger.backups.running.values();
-        let known =
-            running.find(|backup| backup.host != *host && backup.storages.contains(storage));
-        return known.map_or(Ok(()), |backup| {
-            blocked!("serves_backups", host, storage, on = backup.host).lasting()
-        });
+        // Even with `busy_when: guests`, a job that is known to need it is not cut off.
+        let known = hosts_backing_up_with(ctx, storage).find(|on| *on != host);
+        return known.map_or(Ok(()), |on| blocked!("serves_backups", host, storage, on).lasting());
     }
 
     let elsewhere = running_tasks(ctx).find(|task| {
