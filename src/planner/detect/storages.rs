@@ -22,7 +22,7 @@ pub(super) fn learned(facts: &Facts<'_>) -> Vec<Entry> {
     let wrong_clues = facts
         .storage_servers
         .iter()
-        .filter(|found| found.source.is_clue() && works(facts, &found.storage))
+        .filter(|found| found.source.may_be_wrong() && works(facts, &found.storage))
         .filter(|found| {
             off_since(facts, &found.server).is_some_and(|at| at + INACTIVE_WITHIN < facts.now)
         })

@@ -12,8 +12,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, list, phrase};
 use spot_model::{HostName, Observation, ObservedStorage, ReportedStatus};
+use spot_planner::facts::backups::job_storages::{hosts_with_task, needed_on};
 use spot_planner::facts::guests::own_rule::place_of_rule;
 use spot_planner::facts::input::storage_servers::{Server, is_on_network};
 use spot_planner::facts::priority::outage;
@@ -29,6 +30,8 @@ const CONFIRMED_AFTER: Duration = Duration::from_mins(2);
 /// Only this soon after a stop does a working storage clear a suspect. Later, the suspect may have
 /// been started again a moment before `spot` sees that.
 const CLEARS_WITHIN: Duration = Duration::from_mins(30);
+/// A sleep is undone this long before a backup job that needs the storage.
+const UNDONE_BEFORE_BACKUP: Duration = Duration::from_mins(20);
 /// Enough for a stop that happens once a week.
 const SUSPECTED_FOR: Duration = Duration::from_hours(8 * 24);
 
@@ -38,6 +41,9 @@ pub(super) struct InactiveStorages {
     /// By storage, and by the host on which it is inactive.
     interruptions: BTreeMap<String, BTreeMap<HostName, Interruption>>,
     suspicions: BTreeMap<String, Suspicion>,
+    /// The network storages that still worked when a host went to sleep, until it reports again.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    worked_until_sleep: BTreeMap<HostName, BTreeSet<String>>,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -80,6 +86,7 @@ impl InactiveStorages {
     ) -> Suspicions {
         if seen.is_complete() {
             self.follow_interruptions(seen, ledger, now);
+            self.follow_sleeps(policy, seen, ledger, now);
             // Only its configuration shows whether a storage is on the network.
             if seen.storage_configs().is_some() {
                 self.confirm(ledger, now);
@@ -135,6 +142,36 @@ impl InactiveStorages {
         }
     }
 
+    /// A host that goes off shows no more what the stops of its guests have taken away. So they are
+    /// suspected if it is back without them, and a backup lacks a storage that worked until then.
+    fn follow_sleeps(
+        &mut self,
+        policy: &Policy,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) {
+        for listed in seen.storages.iter().filter(|listed| seen.is_member(&listed.host)) {
+            let ObservedStorage { name, host, .. } = listed;
+            if ledger.is_leaving(host) && listed.available && is_on_network(seen, name) {
+                self.worked_until_sleep.entry(host.clone()).or_default().insert(name.clone());
+            }
+
+            let has_worked = is_reliable(seen, ledger, listed)
+                && self.worked_until_sleep.get_mut(host).is_some_and(|names| names.remove(name));
+            let interruption =
+                self.interruptions.get_mut(name).and_then(|hosts| hosts.get_mut(host));
+            let Some(interruption) = interruption.filter(|_| has_worked) else { continue };
+
+            let facts = Facts::new(policy, seen, ledger, now);
+            if is_needed_for_backup(&facts, name) {
+                let guests = facts.guests_on(host).map(|guest| Server::Guest(guest.vmid));
+                interruption.stopped.extend(guests);
+            }
+        }
+        self.worked_until_sleep.retain(|_, names| !names.is_empty());
+    }
+
     /// Turns the interruptions that have lasted into suspicions.
     fn confirm(&mut self, ledger: &Ledger, now: Timestamp) {
         for (storage, hosts) in &mut self.interruptions {
@@ -187,7 +224,10 @@ impl Suspicion {
         let records = &facts.ledger.servers;
         let is_being_tried =
             records.with(Experience::Suspected).any(|tried| tried.storage == storage);
-        if is_being_tried || running_user(facts, storage).is_none() {
+        let is_needed = running_user(facts, storage).is_some()
+            || is_needed_for_start(facts, storage)
+            || is_needed_for_backup(facts, storage);
+        if is_being_tried || !is_needed {
             return None;
         }
 
@@ -240,6 +280,31 @@ fn running_user<'a>(facts: &Facts<'a>, storage: &str) -> Option<Guest<'a>> {
     facts.guests().find(|guest| {
         guest.phase.is_running()
             && facts.storages_of(*guest).is_some_and(|known| known.in_use.contains(storage))
+    })
+}
+
+/// Whether a guest that needs `storage` waits to be started.
+fn is_needed_for_start(facts: &Facts<'_>, storage: &str) -> bool {
+    let waiting = facts.ledger.blocked.keys().filter(|key| key.code == BlockCode::GuestWaits);
+    waiting
+        .filter_map(|key| facts.storages_of(facts.guest(key.guest?)?))
+        .any(|known| known.for_start.contains(storage))
+}
+
+/// Whether a job needs `storage` soon, on a host that will be on for it. The hook script of a job
+/// may start the server itself.
+fn is_needed_for_backup(facts: &Facts<'_>, storage: &str) -> bool {
+    let backups = &facts.ledger.backups;
+    backups.jobs.iter().filter(|job| job.enabled && !backups.has_script(job)).any(|job| {
+        let Some(at) = job.next_run.filter(|at| *at <= facts.now + UNDONE_BEFORE_BACKUP) else {
+            return false;
+        };
+        let is_on = |host: &&HostName| {
+            facts.seen.is_member(host)
+                || facts.next_opening(host).is_some_and(|window| window.opening.opens <= at)
+        };
+        let mut hosts = hosts_with_task(facts, job).filter(is_on);
+        hosts.any(|host| needed_on(facts, job, host).contains(storage))
     })
 }
 

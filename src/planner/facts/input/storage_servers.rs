@@ -43,6 +43,11 @@ impl Source {
     pub fn is_clue(&self) -> bool {
         matches!(self, Source::SimilarName(_) | Source::UnusedIscsi(_))
     }
+
+    /// Experience may mislead too: a NAS with a timer may come and go at the same times as a host.
+    pub fn may_be_wrong(&self) -> bool {
+        self.is_clue() || *self == Source::Experience
+    }
 }
 
 /// One server of one storage.
