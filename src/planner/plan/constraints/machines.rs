@@ -67,8 +67,8 @@ pub fn why_left_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     may_go_off(ctx, host, &afterwards).err()?.blocked().cloned()
 }
 
-/// A storage that `guest` needs, and whose machine is not on or whose hooks disable it. PVE may
-/// still report it as active, or not list it at all.
+/// A storage that `guest` needs, and whose machine is not on or whose hooks disable it, or a mount
+/// of fstab whose server is not on. PVE may still report it as active, or not list it at all.
 pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a str> {
     let needed = &ctx.storages_of(ctx.guest(guest)?)?.for_start;
     let is_asleep = |machine: &HostName| {
@@ -80,7 +80,8 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
         .keys()
         .flat_map(|server| ctx.links.served_by(server).iter().map(move |storage| (server, storage)))
         .filter(|(server, storage)| {
-            !storage.is_enabled || (ctx.seen.is_machine(server) && is_asleep(server))
+            let is_mount = ctx.links.hosts_that_mount(&storage.name).next().is_some();
+            !storage.is_enabled || ((ctx.seen.is_machine(server) || is_mount) && is_asleep(server))
         })
         .map(|(_, storage)| storage.name.as_str())
         .find(|name| needed.contains(name))
