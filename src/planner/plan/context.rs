@@ -416,9 +416,10 @@ impl<'a> PlanContext<'a> {
 
     /// Whether `host` stays on for long enough to take guests of a host that goes off.
     pub fn accepts_evacuees(&self, host: &HostName) -> bool {
+        let goes_off = || self.is_leaving(host) || self.needs.sleeping_together.contains(host);
         self.open_to_guests(host)
             && (self.stays_on_for(host, Duration::ZERO)
-                || (self.on_for_guests.contains(host) && !self.is_leaving(host)))
+                || (self.on_for_guests.contains(host) && !goes_off()))
     }
 
     /// Whether a host is ready but has not reported its memory yet. Guests that prefer it wait for

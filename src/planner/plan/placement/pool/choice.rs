@@ -431,7 +431,7 @@ fn by_cost<'a>(
 ) -> (Vec<&'a HostName>, Vec<u64>) {
     let running_costs = costs(ctx, &hosts);
     let cost = |host: &HostName| {
-        let is_going_off = ctx.ledger.draining(host) || !may_take_guests(ctx, host);
+        let is_going_off = ctx.ledger.has_begun_power_off(host) || !may_take_guests(ctx, host);
         running_costs[host] + if is_going_off { COST_OF_GOING_OFF } else { 0 }
     };
 
