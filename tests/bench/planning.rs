@@ -5,7 +5,8 @@
 //! journal and status over the simulated cluster, whose own work is in it; and the most memory the
 //! process ever held until then, simulated cluster included. Then whole turns while 31 of 32 hosts
 //! are emptied, of up to 1,000 guests, a plan that chooses the hosts for 1,000 guests, and the
-//! first turns with a rule and a policy for each ten guests. Ends standard output with one line of
+//! first turns with a rule and a policy for each ten guests, and turns with many served storages and
+//! backup jobs. Ends standard output with one line of
 //! JSON, with the exponents by which the time of a plan at 32 hosts, and of such first turns, grows
 //! with the number of guests: 1 is linear. Times are means of CPU time, so that other work on the
 //! machine does not count. They are measured here and asserted nowhere; the exponents are.
@@ -41,6 +42,8 @@ const EMPTIED_GUESTS: [usize; 3] = [100, 300, 1_000];
 const EMPTYING_TURNS: u32 = 60;
 /// Guests of a cluster in which each ten have their own rule and policy; a file has 1,000 at most.
 const RULED_GUESTS: [usize; 2] = [900, 9_000];
+/// Storages with a server in the cluster. Each has one guest and one backup job.
+const SERVED_STORAGES: [usize; 3] = [4, 10, 40];
 /// For ten minutes after its start the service powers nothing off.
 const SETTLED: Duration = Duration::from_secs(700);
 
@@ -79,7 +82,14 @@ fn main() {
     let pool = figure(block_on_local(pool(MOST_HOSTS, 1_000)));
     eprintln!("a plan that chooses among {MOST_HOSTS} hosts for 1,000 guests: {pool} ms");
 
+    let served = SERVED_STORAGES.map(|storages| {
+        let turn = figure(block_on_local(with_servers(storages)));
+        eprintln!("{storages} served storages and jobs: turn {turn} ms");
+        serde_json::json!({ "storages": storages, "turn_ms": turn })
+    });
+
     let growth = serde_json::json!({
+        "served": served,
         "pool_plan_ms": pool,
         "points": points, "exponent": shown, "emptying": emptying, "exponent_with_rules": with_rules,
     });
@@ -229,6 +239,35 @@ async fn pool(hosts: usize, guests: usize) -> Duration {
     // Enough to read what the guests are.
     rounds(&mut service, inbox, 80).await;
     planned(service, &policy, &clock, guests).await
+}
+
+/// The mean time of a turn in which host2 and a VM on it serve the disks of the guests of host3.
+async fn with_servers(storages: usize) -> Duration {
+    let hosts = "hosts:
+  - { name: host1, always_on: true, votes: 3 }
+  - { name: host2, mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, mac: 'a8:a1:59:00:00:03', memory_gib: 4096 }";
+    let mut served = "storages:\n  - { name: local-lvm, kind: lvmthin }\n".to_owned();
+    let mut guests = "guests:\n  - { vmid: 100, kind: vm, host: host2, disks: [] }\n".to_owned();
+    let mut jobs = "backups:\n".to_owned();
+    for number in 0..storages {
+        let vmid = 101 + number;
+        let server = if number % 2 == 0 { "served_by: host2" } else { "served_by_guest: 100" };
+        let _written =
+            writeln!(served, "  - {{ name: s{number}, kind: nfs, shared: true, {server} }}");
+        let _written = writeln!(
+            guests,
+            "  - {{ vmid: {vmid}, kind: vm, host: host3, disks: [{{ storage: s{number} }}] }}"
+        );
+        let _written =
+            writeln!(jobs, "  - {{ schedule: '03:00', storage: s{number}, vmid: '{vmid}' }}");
+    }
+
+    let world = format!("{hosts}\n{served}{guests}{jobs}");
+    let (mut service, inbox, _) = service_of(&world, &policy(3, 0));
+    // Enough to read what the guests are.
+    rounds(&mut service, inbox, 20).await;
+    rounds(&mut service, Inbox::default(), TURNS).await
 }
 
 /// The mean time of a plan for the cluster as it is.
