@@ -4,6 +4,7 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
+use spot_model::request::Move;
 use spot_model::{HostName, Knock, Mode, Moment, Observation, Question, Vmid};
 use spot_planner::facts::Facts;
 use spot_planner::ledger::{Entry, Ledger, Wants};
@@ -184,8 +185,8 @@ impl<S: Backend> Service<S> {
     }
 
     /// Evaluates a command, and adds what only a plan can tell: the times of its reply, the effects
-    /// of a booking, and what prevents a test wake or the stop of a guest. That plan is returned
-    /// too, if one was needed.
+    /// of a booking, the wakes for a drain, and what prevents a test wake or the stop of a guest.
+    /// That plan is returned too, if one was needed.
     fn judge(
         &self,
         submission: &Submission,
@@ -201,6 +202,7 @@ impl<S: Backend> Service<S> {
             matches!(
                 entry,
                 Entry::OffBooked { .. }
+                    | Entry::DrainRequested { .. }
                     | Entry::GuestStopRequested { .. }
                     | Entry::TestWakeRequested { .. }
             )
@@ -224,6 +226,9 @@ impl<S: Backend> Service<S> {
 
         let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
         accepted.sentences.extend(effects_of_bookings(&facts, &forecast.plan, &accepted.entries));
+        if self.settings.mode == Mode::Act && seen.is_complete() {
+            accepted.sentences.extend(wakes_for_drains(&facts, &forecast.plan, &accepted.entries));
+        }
         for entry in &accepted.entries {
             if let Entry::GuestStopRequested { guest, .. } = entry {
                 ensure_can_shut_down(&forecast.plan, *guest)?;
@@ -403,6 +408,25 @@ fn effects_of_bookings(facts: &Facts<'_>, plan: &Plan, entries: &[Entry]) -> Vec
         })
         .collect();
     booking_effects(facts, plan, &bookings).into_iter().map(Text::from).collect()
+}
+
+/// The other hosts that are woken if `entries` drain a host, as they are for its vote.
+fn wakes_for_drains(facts: &Facts<'_>, plan: &Plan, entries: &[Entry]) -> Vec<Text> {
+    let drained: Vec<&HostName> = entries.iter().filter_map(host_to_drain).collect();
+    if drained.is_empty() {
+        return Vec::new();
+    }
+
+    let mut sentences = Vec::new();
+    for planned in &plan.moves {
+        if let Move::Wake(host) = &planned.purpose
+            && !drained.contains(&host)
+            && facts.ledger.waking(host).is_none()
+        {
+            sentences.push(format!("{host} will be woken ({})", planned.because).into());
+        }
+    }
+    sentences
 }
 
 /// Only the plan knows whether a guest can be shut down.

@@ -4,6 +4,7 @@
 //! as a user would before you commit it.
 
 mod alarms;
+mod drains;
 mod everyday;
 mod guesses;
 mod history;

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use spot_messages::{codes, list, phrase};
+use spot_messages::{BlockCode, codes, list, phrase};
 use spot_model::{HostName, Moment, Observation, Vmid};
 use spot_policy::Policy;
 
@@ -42,6 +42,9 @@ pub struct GuestPreview {
     pub outcome: OutcomeCode,
     /// Where it runs afterwards.
     pub to: Option<HostName>,
+    /// That host is not ready yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_target: bool,
     /// Why it is stopped although its rule would let it migrate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
@@ -68,9 +71,14 @@ codes! {
 
 impl GuestPreview {
     fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome, in_use: bool) -> GuestPreview {
+        let awaits_target = matches!(outcome, GuestOutcome::Awaits { .. });
         let (outcome, to, not_moved) = match outcome {
-            GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to), None),
-            GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to), None),
+            GuestOutcome::Moves(to) | GuestOutcome::Awaits { to, restarts: false } => {
+                (OutcomeCode::Moves, Some(to), None)
+            }
+            GuestOutcome::Restarts(to) | GuestOutcome::Awaits { to, restarts: true } => {
+                (OutcomeCode::Restarts, Some(to), None)
+            }
             GuestOutcome::Hibernates(why) => (OutcomeCode::Hibernates, None, Some(why)),
             GuestOutcome::ShutsDown(why) => (OutcomeCode::ShutsDown, None, Some(why)),
             GuestOutcome::Stays => (OutcomeCode::Stays, None, None),
@@ -85,6 +93,7 @@ impl GuestPreview {
             name,
             outcome,
             to,
+            awaits_target,
             why,
             in_use,
             optional_mounts: Vec::new(),
@@ -129,6 +138,9 @@ impl GuestPreview {
             }
         };
 
+        if self.awaits_target {
+            words += " once that host is ready, if it has room";
+        }
         if self.in_use && self.interrupted() {
             words += ", although it is in use";
         }
@@ -142,6 +154,12 @@ impl GuestPreview {
             Some(note) => format!("{words} ({note})"),
             None => words,
         }
+    }
+
+    /// Whether a block is only this guest's wait for its target, which the preview names already.
+    /// That block calls a host starting that the command has yet to wake.
+    pub fn explains_wait(&self, code: &BlockCode, guest: Option<Vmid>) -> bool {
+        self.awaits_target && *code == BlockCode::GuestWaits && guest == Some(self.guest)
     }
 
     pub fn interrupted(&self) -> bool {
@@ -199,7 +217,9 @@ impl CommandPreview {
                 }
             }
             let blocks = plan.blocked.iter().filter(|block| {
-                block.host.as_ref() == Some(host) && !block.code.is_missed_backup()
+                block.host.as_ref() == Some(host)
+                    && !block.code.is_missed_backup()
+                    && !guests.iter().any(|guest| guest.explains_wait(&block.code, block.guest))
             });
             needed.extend(reasons.iter().cloned());
             needed.extend(blocks.map(|block| block.sentence.clone()));

@@ -404,7 +404,7 @@ pub fn cards(scene: &mut Scene, path: &'static str) {
 }
 
 /// Writes the text of the card of one host on the overview.
-fn card(scene: &mut Scene, host: &str) {
+pub fn card(scene: &mut Scene, host: &str) {
     let page = load(scene, "/");
     let (_, rest) = page.split_once(&format!("data-host=\"{host}\"")).expect(&page);
     let (card, _) = rest.split_once("</article>").expect(&page);

@@ -368,7 +368,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
         Err(Blocker::AwaitingData) => return Err(why_configuration_unknown(ctx, guest)),
         Err(blocker) => return without_target(ctx, guest, Some(blocker), None),
     };
-    let OpenTargets { hosts, if_unplaced } = open_targets(ctx, guest, how);
+    let OpenTargets { hosts, if_unplaced, .. } = open_targets(ctx, guest, how);
     if hosts.is_empty() {
         return without_target(ctx, guest, if_unplaced, None);
     }
@@ -426,6 +426,16 @@ struct OpenTargets {
     hosts: Vec<(HostName, u32)>,
     /// What bars the guest from further hosts, if anything does.
     if_unplaced: Option<Blocker>,
+    /// The host that is coming up, and for which the guest waits if none of `hosts` takes it.
+    awaited: Option<HostName>,
+}
+
+/// The host that a guest waits for because it is coming up, and how the guest will move there.
+pub fn awaited_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Migration)> {
+    may_leave_now(ctx, guest).ok()?;
+    let (how, _) = migratable(ctx, guest).ok()?;
+    let host = open_targets(ctx, guest, how).awaited?;
+    may_ever_go(ctx, guest, &host).then_some((host, how))
 }
 
 /// Goes through the hosts that the rule of `guest` allows, the best first. The search ends early at
@@ -440,13 +450,14 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
         if !ctx.accepts_evacuees(host) {
             if ctx.is_coming_up(host) {
                 let is_starting = Blocker::temporary(phrase!(CAUSES, "starting", host));
-                return OpenTargets { hosts: open, if_unplaced: Some(is_starting) };
+                let awaited = Some(host.clone());
+                return OpenTargets { hosts: open, if_unplaced: Some(is_starting), awaited };
             }
             continue;
         }
         if ctx.awaits_memory_report(host) {
             let is_unmeasured = Blocker::temporary(phrase!(CAUSES, "memory_unread", host));
-            return OpenTargets { hosts: open, if_unplaced: Some(is_unmeasured) };
+            return OpenTargets { hosts: open, if_unplaced: Some(is_unmeasured), awaited: None };
         }
 
         match harm_allows_move(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
@@ -458,7 +469,11 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
                 open.push((host.clone(), rank.saturating_add(is_second_choice.into())));
             }
             Err(Blocker::AwaitingData) => {
-                return OpenTargets { hosts: Vec::new(), if_unplaced: Some(Blocker::AwaitingData) };
+                return OpenTargets {
+                    hosts: Vec::new(),
+                    if_unplaced: Some(Blocker::AwaitingData),
+                    awaited: None,
+                };
             }
             Err(Blocker::Temporary(barred)) => temporary = temporary.or(Some(barred)),
             Err(Blocker::Intrinsic(barred)) => obstacle = obstacle.or(Some(barred)),
@@ -477,5 +492,5 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
             Some(Blocker::lasting(lasting_causes.join("; ")))
         }
     };
-    OpenTargets { hosts: open, if_unplaced }
+    OpenTargets { hosts: open, if_unplaced, awaited: None }
 }

@@ -13,7 +13,7 @@ use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::Reservations;
-use crate::plan::placement::evacuation::{Departure, departures};
+use crate::plan::placement::evacuation::{Departure, awaited_target, departures};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum GuestOutcome {
@@ -21,6 +21,11 @@ pub enum GuestOutcome {
     Moves(HostName),
     /// It stops, migrates and starts again.
     Restarts(HostName),
+    /// It migrates once that host, which is coming up, is ready.
+    Awaits {
+        to: HostName,
+        restarts: bool,
+    },
     Hibernates(NotMoved),
     ShutsDown(NotMoved),
     /// It does not leave; the blocks of the plan have the cause.
@@ -56,7 +61,11 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
             Ok(Departure::Hibernate(why)) => Some(GuestOutcome::Hibernates(why.clone())),
             Ok(Departure::ShutDown(why)) => Some(GuestOutcome::ShutsDown(why.clone())),
             Ok(Departure::Unassigned { .. }) | Err(Blocker::AwaitingData) => None,
-            Err(_) => Some(GuestOutcome::Stays),
+            Err(Blocker::Temporary(_)) => Some(match awaited_target(ctx, *guest) {
+                Some((to, how)) => GuestOutcome::Awaits { to, restarts: how == Migration::Restart },
+                None => GuestOutcome::Stays,
+            }),
+            Err(Blocker::Lasting(_) | Blocker::Intrinsic(_)) => Some(GuestOutcome::Stays),
         };
         outcomes.insert(guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown));
     }

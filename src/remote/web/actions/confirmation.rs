@@ -219,7 +219,12 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     // What is blocked or planned now says nothing about a later time.
     let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
     let is_drain = matches!(action, Action::Host(HostAction::Drain, _));
+    let is_explained = |block: &BlockView| {
+        let mut guests = effects.iter().flat_map(|effect| &effect.guests);
+        guests.any(|guest| guest.explains_wait(&block.code, block.guest))
+    };
     let is_relevant = |block: &&BlockView| match (&block.host, action.host()) {
+        _ if is_explained(block) => false,
         // Missing votes do not hold up a drain. Its sentences warn of what they mean for a reboot.
         _ if is_drain && block.code == BlockCode::VotesShort => false,
         (None, _) => !block.code.is_limit(),

@@ -1,0 +1,29 @@
+//! What a drain announces, and how its host is shown during and after it.
+
+use super::scene::Scene;
+use super::web::confirmation;
+
+#[test]
+fn a_drain_names_the_host_that_it_wakes_and_where_the_guests_go() {
+    let mut scene = Scene::start(
+        "home: stock\nbegins: Mon 16:00\nends: Mon 18:00
+storages: [{ name: nas, kind: nfs, shared: true }]
+guests: [{ vmid: 202, kind: vm, name: minecraft, host: host2, disks: [{ storage: nas }] }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+  guests:
+    - { match: { name: build }, otherwise: shutdown }
+    - { match: { name: minecraft }, prefer: [host3, host2, host1] }",
+    );
+    scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");
+    confirmation(&mut scene, "/ask/drain/host2");
+    scene.spot("drain host2 --no-wait");
+
+    scene.at("Mon 17:20", "host3 has taken over");
+    scene.spot("status");
+    scene.matches("drain-wakes-voter");
+}
