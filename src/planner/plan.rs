@@ -140,6 +140,8 @@ pub struct Reports {
     pub in_use: BTreeMap<Vmid, GuestUse>,
     /// Those of them whose idle load counts as use.
     pub never_idle: BTreeMap<Vmid, reports::never_idle::NeverIdle>,
+    /// Why guests do not move to a host that they prefer, although that is on.
+    pub uninvited: BTreeMap<Vmid, String>,
     /// Who serves the storages.
     pub storage_servers: StorageServers,
     /// All hosts, each after the servers that it needs at its boot.
@@ -433,6 +435,10 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
     collected.blocked.extend(outage::report(ctx, &collected.blocked));
 
     plan.reports.forecasts = immobile_guests::look_ahead(ctx);
+    plan.reports.uninvited = ctx
+        .guests()
+        .filter_map(|guest| Some((guest.vmid, place::why_not_invited(&ctx.cached_only(), guest)?)))
+        .collect();
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
     collected.entries.extend(hosts::undone::abandoned_drains(
         ctx,

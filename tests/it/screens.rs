@@ -11,6 +11,7 @@ mod history;
 mod idle_load;
 mod manual;
 mod mounts;
+mod preferred_hosts;
 mod pve_messages;
 mod requests;
 mod scene;

@@ -276,6 +276,7 @@ impl OfflineState {
                 asked,
                 rule: None,
                 rule_advice: None,
+                why_here: None,
                 in_use: None,
                 never_idle: None,
                 needs: Vec::new(),

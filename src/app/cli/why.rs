@@ -144,6 +144,10 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     let mut lines = why_off(console, status, guest);
     lines.extend(demand(console, status, guest));
     lines.extend(placement(console, status, guest));
+    // A block says more.
+    if let Some(why) = guest.why_here.as_ref().filter(|_| report.holds.is_empty()) {
+        lines.push(adapt_commands(&console.localised(&escaped(why))));
+    }
     for line in lines {
         out += &console.paragraph("  ", "    ", &line);
     }

@@ -58,6 +58,9 @@ pub struct GuestView {
     /// that host. Absent for a guest of the HA manager, which `spot` never shuts down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule_advice: Option<String>,
+    /// Why it does not move to a host that it prefers, although that is on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why_here: Option<String>,
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
     pub in_use: Option<GuestUse>,
     /// Set while it is in use, if even its idle load counts as use.
@@ -278,6 +281,7 @@ pub(super) fn guests(
             stop_record,
             left_off,
             asked,
+            why_here: plan.reports.uninvited.get(&vmid).cloned(),
             in_use: plan.reports.in_use.get(&vmid).copied(),
             never_idle: plan.reports.never_idle.get(&vmid).cloned(),
             ..GuestView::of(vmid, guest, record, policy.zip(matcher.as_ref()))
@@ -422,6 +426,7 @@ impl GuestView {
             never_idle: None,
             rule: rule.map(GuestRuleView::from),
             rule_advice,
+            why_here: None,
             needs: Vec::new(),
             needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),

@@ -30,6 +30,7 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         asked: None,
         rule: None,
         rule_advice: None,
+        why_here: None,
         in_use: None,
         never_idle: None,
         needs: Vec::new(),

@@ -32,7 +32,7 @@ use crate::plan::placement::capacity::{
     place_all,
 };
 use crate::plan::placement::relief;
-use crate::reasons::ReasonSource;
+use crate::reasons::{GuestScope, ReasonSource};
 
 /// Guests checked in detail for each target: more than ever begin at once.
 const CHECKED_FOR_EACH_TARGET: usize = 20;
@@ -247,6 +247,44 @@ fn preference<'a>(
         return None;
     }
     Some(Preference { guest, present_rank, relieves: false, better })
+}
+
+/// Why a running guest stays where it is, although a host that it prefers is on and could take it.
+/// `None` if it has no such host, or one of them invites it.
+pub fn why_not_invited(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<String> {
+    if !guest.phase.is_running() || guest.preemptible() || ctx.is_being_drained(&guest.host) {
+        return None;
+    }
+
+    let better: Vec<&HostName> = guest
+        .preferred_hosts()
+        .iter()
+        .take_while(|host| **host != guest.host)
+        .filter(|host| ctx.open_to_guests(host) && ctx.wanted(host))
+        .collect();
+    let invites =
+        |host: &&HostName| may_leave_for(ctx, guest, host) && ctx.brings_guest(host, guest.vmid);
+    if better.iter().any(invites) {
+        return None;
+    }
+
+    let host = better.into_iter().find(|host| may_ever_go(ctx, guest, host))?;
+    let reasons = ctx.reasons(host);
+    let other_guest = reasons.iter().find_map(|reason| match reason.guests {
+        GuestScope::Only(other) => Some(other),
+        GuestScope::All | GuestScope::None => None,
+    });
+
+    let why = if !may_leave_for(ctx, guest, host) {
+        format!("it was moved to {} manually while {host} was on", guest.host)
+    } else if reasons.iter().any(|reason| reason.guests == GuestScope::All) {
+        format!("{host} may stay on for less than half an hour")
+    } else if let Some(other) = other_guest {
+        format!("{host} is on for guest {other}, which brings no other guest along")
+    } else {
+        format!("{host} is on for a reason that brings no guests along")
+    };
+    Some(format!("It does not move to {host}, because {why}. `spot up {host}` brings it there."))
 }
 
 /// A guest that a person has moved to its present host stays there until the `better` host has a
