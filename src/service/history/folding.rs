@@ -35,6 +35,7 @@ pub fn events(entries: &[EntryView]) -> Vec<EntryView> {
         for view in written_together {
             match view.source.as_deref() {
                 Some(entry) if is_ending(entry) && has_command_for(view, written_together) => {}
+                Some(entry) if is_cause_of_postponement(entry, written_together) => {}
                 Some(entry) => folding.take(view, entry),
                 None => folding.keep(view),
             }
@@ -326,6 +327,16 @@ fn follows_within(later: &EntryView, earlier: &EntryView, length: Duration) -> b
 fn has_command_for(ending: &EntryView, others: &[&EntryView]) -> bool {
     others.iter().filter(|other| other.source.as_deref().is_some_and(is_command)).any(|command| {
         command.host == ending.host || (command.guest.is_some() && command.guest == ending.guest)
+    })
+}
+
+/// Whether `entry` is a refusal that one of `others` quotes as the cause of a postponed power-off.
+fn is_cause_of_postponement(entry: &Entry, others: &[&EntryView]) -> bool {
+    let (Entry::Refused { sentence, .. } | Entry::Blocked { sentence, .. }) = entry else {
+        return false;
+    };
+    others.iter().filter_map(|other| other.source.as_deref()).any(|other| {
+        matches!(other, Entry::PowerOffDeclined { declined, .. } if declined.why == *sentence)
     })
 }
 

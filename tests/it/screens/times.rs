@@ -81,6 +81,7 @@ ends: Tue 01:00",
     scene.spot("status");
     scene.spot("why host2");
     scene.spot("agenda --days 1");
+    scene.spot("history --since 23:00");
     scene.spot("down host2");
     scene.matches("declined-power-off");
 }

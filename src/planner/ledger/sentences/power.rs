@@ -96,8 +96,8 @@ pub(super) fn off_failed(host: &HostName, sentence: &str) -> String {
 }
 
 pub(super) fn off_declined(host: &HostName, declined: &DeclinedPowerOff) -> String {
-    let again = declined.again;
-    format!("{host} stays on for now; the next try to switch it off is at {again:.0}")
+    let DeclinedPowerOff { again, why, .. } = declined;
+    format!("the power-off of {host} is postponed, with the next try at {again:.0}: {why}")
 }
 
 pub(super) fn drain_abandoned(host: &HostName, why: &str) -> String {
