@@ -162,6 +162,7 @@ fn a_window_that_is_pushed_right_after_a_down_is_shown_as_skipped() {
 
     scene.at("Mon 13:10", "anna has turned host3 off, and then given it a window at 13:20");
     scene.spot("status");
+    scene.spot("why host3");
 
     scene.at("Mon 14:05", "that window has closed");
     scene.spot("status");

@@ -109,18 +109,15 @@ pub fn next_switch_sentence(
 fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Problem]) -> String {
     let host = &why.host;
     let mut lines = Vec::new();
-    let opens = why.next_window.as_ref().map(|window| window.opens);
     let named = host.reasons.iter().filter(|reason| !host.has_longer_request(reason));
     let own = named.map(|shown| {
         // No window wakes a drained host, so the end of its `spot down` changes nothing.
         let has_no_end =
             host.is_off_until_undrained() || (host.draining && host.is_overruled(shown));
-        let words = match opens {
-            _ if has_no_end => console.localised(&escaped(&shown.sentence)),
-            Some(opens) if is_instruction(shown) && shown.ends_for_boot_before(opens) => {
-                reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
-            }
-            _ => reason(console, host, shown),
+        let words = if has_no_end {
+            console.localised(&escaped(&shown.sentence))
+        } else {
+            reason(console, host, shown)
         };
         if !host.is_overruled(shown) {
             words
