@@ -8,14 +8,15 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{about, list};
 use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
+use spot_policy::Policy;
 
 use super::backup_runs::{later_runs, with_later_runs};
-use super::{Agenda, week};
+use super::{Agenda, BookingView, HostView, Published, StateCode, week};
 use crate::facts::input::foreign_backups::ForeignBackups;
 use crate::facts::leases::active_with_ends;
 use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::{Facts, Guest};
-use crate::ledger::{Lease, OffBooking};
+use crate::ledger::{Lease, OffBooking, Wants};
 use crate::plan::hosts::ahead::lead_times;
 use crate::plan::outlook::own_hours::without;
 use crate::plan::{Ending, Plan, VoteOutlook};
@@ -70,6 +71,49 @@ pub fn booking_effects(
         })
         .collect();
     previews.chunk_by(|one, next| one.from == next.from).flat_map(joint_effects).collect()
+}
+
+impl Published {
+    /// Why the host of a booking to be off is on in that time anyway, as far as that is known now.
+    pub fn against_booking(&self, booking: &BookingView) -> Option<String> {
+        let BookingView { host, wants: Wants::Off, from, until, .. } = booking else { return None };
+        let now = self.status.at;
+        let booked = now.max(*from)..*until;
+        let policy = self.policy.as_deref()?;
+
+        let with_vote = times_with_vote(policy, &self.vote_outlook, now, host, booked.clone());
+        if !with_vote.is_empty() {
+            let part =
+                if without(booked, &with_vote).is_empty() { "" } else { " for part of that time" };
+            return Some(format!(
+                "{host} stays on{part} anyway, because the cluster needs its vote"
+            ));
+        }
+
+        let why = self.vote_outlook.kept_on_by_guests(host)?;
+        let is_on = |view: &HostView| view.name == *host && view.state == StateCode::On;
+        self.status
+            .hosts
+            .iter()
+            .any(is_on)
+            .then(|| format!("{host} cannot go off as long as {why}"))
+    }
+}
+
+/// When `host` is on for its vote within `times`.
+fn times_with_vote(
+    policy: &Policy,
+    outlook: &VoteOutlook,
+    now: Timestamp,
+    host: &HostName,
+    times: Range<Timestamp>,
+) -> Vec<Range<Timestamp>> {
+    outlook
+        .periods(policy, now, times.end, Ending::Early)
+        .into_iter()
+        .filter(|(voter, _, ends)| voter == host && *ends > times.start)
+        .map(|(_, begins, ends)| begins.max(times.start)..ends)
+        .collect()
 }
 
 /// The effects of bookings that begin together. What their hosts have in common is said once.
@@ -176,13 +220,7 @@ impl Preview<'_> {
     /// When the host is on for its vote during the booking.
     fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
         let Preview { facts, plan, host, from, until } = *self;
-        plan.reports
-            .vote_outlook
-            .periods(facts.policy, facts.now, until, Ending::Early)
-            .into_iter()
-            .filter(|(voter, _, ends)| voter == host && *ends > from)
-            .map(|(_, begins, ends)| begins.max(from)..ends)
-            .collect()
+        times_with_vote(facts.policy, &plan.reports.vote_outlook, facts.now, host, from..until)
     }
 
     /// One sentence for each other host that must be on for the quorum for longer than it would

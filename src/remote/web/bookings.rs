@@ -164,9 +164,13 @@ impl<'b> SharedBooking<'b> {
             && first.until.duration_since(other.until).unsigned_abs() < SHARED_ENDS_WITHIN
     }
 
+    fn all(&self) -> impl Iterator<Item = &'b BookingView> {
+        [self.booking].into_iter().chain(self.others.iter().copied())
+    }
+
     /// `host2 and host3 off`
     fn subject(&self) -> String {
-        let hosts = [&self.booking].into_iter().chain(&self.others).map(|booking| &booking.host);
+        let hosts = self.all().map(|booking| &booking.host);
         format!("{} {}", escaped(&spot_messages::list(hosts)), self.booking.state())
     }
 
@@ -193,6 +197,9 @@ fn row(ctx: &PageContext<'_>, shared: &SharedBooking<'_>) -> Markup {
                 span.small {
                     "Booked by " (ctx.localise(&booking.by))
                     @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }
+                }
+                @for why in shared.all().filter_map(|booking| ctx.published.against_booking(booking)) {
+                    " " span.small { (ctx.sentence(&why)) }
                 }
             }
             (cancel_button(ctx, shared))
