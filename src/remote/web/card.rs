@@ -51,6 +51,9 @@ fn card(
     let body = html! {
         @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (if_idle.unwrap_or_else(|| why(ctx, host))) }
+        @if let Some(block) = host.holds.iter().find(|block| holds_up_drain(host, block)) && host.kept_on_by().is_none() {
+            p { (ctx.sentence(&block.sentence)) }
+        }
         @if let Some(remedy) = ctx.status().remedy_for_staying_guests(host) {
             div.small { (ctx.remedy(&remedy.into())) }
         }
@@ -102,6 +105,14 @@ pub(super) fn framed(
 /// Whether the block only suggests something, and nothing that was asked for waits for it.
 pub(super) fn is_hint(block: &BlockView) -> bool {
     matches!(block.code, BlockCode::Unproven | BlockCode::DrainedLong)
+}
+
+/// Whether the block is about a guest that still runs on a host which a person has drained.
+pub(super) fn holds_up_drain(host: &HostView, block: &BlockView) -> bool {
+    host.draining
+        && host.state == StateCode::On
+        && !block.code.is_missed_backup()
+        && block.guest.is_some_and(|guest| host.guests.contains(&guest))
 }
 
 /// The main reason of a host that is on. For one that is off: what keeps it from waking, or its

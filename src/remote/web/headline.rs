@@ -11,8 +11,8 @@ use spot_planner::status::week::Outlook;
 use spot_planner::status::{BlockView, HostView, ModeCode, Problem, StateCode, Status, escaped};
 
 use super::buttons::turning_off;
-use super::card::is_hint;
-use super::page::{CARDS, PageContext, counted, host_path};
+use super::card::{holds_up_drain, is_hint};
+use super::page::{CARDS, PageContext, counted, host_path, is_skipped_backup};
 use super::{problem_titles, problems};
 
 /// More hosts than this are counted instead of named. It also limits the faults below the title.
@@ -84,11 +84,12 @@ pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Marku
 }
 
 /// What cannot be done for now, with links to the places that say why. A wait that ends by itself,
-/// a hint and a problem that is listed below are not counted.
+/// a hint, a problem that is listed below and what the owner has asked for are not counted.
 fn blocked_actions(status: &Status) -> Markup {
     let is_counted = |block: &&BlockView| {
         let is_no_action = block.code.is_need() || block.code.has(Flag::Event) || is_hint(block);
-        !is_no_action && block.end().is_none()
+        let is_intended = is_skipped_backup(block) || is_purpose_of_drain(status, block);
+        !is_no_action && !is_intended && block.end().is_none()
     };
     let blocks: Vec<_> = status.current_blocks().filter(is_counted).collect();
     let hosts: BTreeSet<_> = blocks.iter().map(|block| block.host.as_ref()).collect();
@@ -110,6 +111,20 @@ fn blocked_actions(status: &Status) -> Markup {
             }
             ". "
         }
+    }
+}
+
+/// Whether the block only says that a drain keeps guests stopped, or its host as it is.
+fn is_purpose_of_drain(status: &Status, block: &BlockView) -> bool {
+    let is_its_drained_host =
+        |host: &&HostView| host.draining && block.host.as_ref() == Some(&host.name);
+    let Some(host) = status.hosts.iter().find(is_its_drained_host) else { return false };
+
+    match block.code {
+        BlockCode::GuestWaits => !holds_up_drain(host, block),
+        BlockCode::VotesShort => !host.should_be_off(),
+        BlockCode::OffWhileEmptied => true,
+        _ => false,
     }
 }
 

@@ -1,7 +1,7 @@
 //! What a drain announces, and how its host is shown during and after it.
 
 use super::scene::Scene;
-use super::web::confirmation;
+use super::web::{card, confirmation, overview};
 
 #[test]
 fn a_drain_names_the_host_that_it_wakes_and_where_the_guests_go() {
@@ -26,4 +26,22 @@ policy:
     scene.at("Mon 17:20", "host3 has taken over");
     scene.spot("status");
     scene.matches("drain-wakes-voter");
+}
+
+#[test]
+fn a_card_names_the_guest_that_holds_up_a_drain_and_a_finished_drain_blocks_nothing() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - { at: Mon 17:55, lock_guest: { guest: 202, lock: snapshot } }
+  - { at: Mon 18:00, drain: host2, by: anna }
+  - { at: Mon 18:10, unlock_guest: 202 }",
+    );
+    scene.at("Mon 18:05", "minecraft is locked");
+    card(&mut scene, "host2");
+
+    scene.at("Mon 21:40", "the drain has been finished for hours");
+    overview(&mut scene);
+    confirmation(&mut scene, "/ask/undrain/host2");
+    scene.matches("drain-held-up");
 }

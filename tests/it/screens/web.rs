@@ -167,9 +167,13 @@ fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
     assert!(!load(&mut scene, "/").contains("blocked for"));
 
     scene.spot("drain host2 --no-wait");
-    scene.at("Mon 19:30", "a guest waits for the end of the drain");
+    scene.at("Mon 19:30", "a guest is stopped until the end of the drain");
+    assert!(!load(&mut scene, "/").contains("blocked for"));
+
+    scene.spot("drain host1 --no-wait");
+    scene.at("Mon 19:35", "its pinned guests do not leave");
     let page = load(&mut scene, "/");
-    assert!(page.contains(r#"1 action is blocked for <a href="/host/host2">host2</a>."#), "{page}");
+    assert!(page.contains(r#" blocked for <a href="/host/host1">host1</a>."#), "{page}");
 }
 
 #[test]
