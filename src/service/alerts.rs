@@ -311,6 +311,10 @@ fn lost_host_alert(host: &HostView) -> Option<Alert> {
     let name = &host.name;
     let remedy = if host.frozen {
         format!("spot wakes no frozen host; switch {name} on, or spot unfreeze {name}")
+    } else if host.draining {
+        format!(
+            "if you have cut its power, nothing is wrong; when your work is done: spot undrain {name}"
+        )
     } else if host.always_on() {
         format!("check {name}, and switch it on")
     } else {

@@ -80,6 +80,12 @@ cases:
     then: { on: [host2] }
     story:
       events: [{ at: Mon 08:00:01, cut: host2 }, { at: Mon 08:01, mains_back: host2 }]
+  blocked host_missing/drained:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      policy: { policies: [*long] }
+      events: [{ at: Mon 07:58, drain: host2 }, { at: Mon 08:01, cut: host2 }, { at: Mon 08:02, mains_back: host2 }]
   blocked off_on_battery:
     at: Mon 08:05
     then: { on: [host2] }

@@ -98,6 +98,11 @@ pub(super) const ROWS: &[Row] = &[
         "check {host}; switch it on, or [spot up {host}]",
     ),
     (
+        "host_missing/drained",
+        "{host} stopped responding while it was drained",
+        "if you have cut its power, nothing is wrong; when your work is done: [spot undrain {host}]",
+    ),
+    (
         "host_missing/here",
         "{host}, on which spot runs, has booted and has not joined the cluster yet",
         "wait a minute; after that, `pvecm status` on {host} shows what is missing",

@@ -45,7 +45,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "off_while_emptied",
-        "{host} is drained and off; it stays off until you wake it or end the drain",
+        "{host} is drained, so spot does not wake it by itself",
         "to wake it: [spot up {host}]; to end the drain: [spot undrain {host}]",
     ),
     (

@@ -29,7 +29,8 @@ pub(super) struct Loss {
     severity: Severity,
     /// Whether it has got a further reason since.
     pub has_later_reason: bool,
-    is_frozen: bool,
+    /// It is frozen or drained, so `spot` does not wake it.
+    is_set_aside: bool,
 }
 
 /// The hosts that are lost now.
@@ -112,7 +113,8 @@ impl Loss {
             .filter(|reason| !is_woken_anyway || reason.commanded())
             .any(|reason| reason.began_after(noticed));
 
-        Some(Loss { cause, severity, has_later_reason, is_frozen: record.is_frozen() })
+        let is_set_aside = record.is_frozen() || record.drained().is_some();
+        Some(Loss { cause, severity, has_later_reason, is_set_aside })
     }
 
     pub(super) fn is_power_cut(&self) -> bool {
@@ -135,7 +137,7 @@ impl Loss {
             }
             None => format!("there was a power cut, and {host} has not come back on"),
         };
-        if !self.is_frozen {
+        if !self.is_set_aside {
             let remedy =
                 format!("spot tries to wake {host} if it is needed; if it stays off, switch it on");
             alert.remedy = remedy.into();

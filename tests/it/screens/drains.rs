@@ -45,3 +45,16 @@ events:
     confirmation(&mut scene, "/ask/undrain/host2");
     scene.matches("drain-held-up");
 }
+
+#[test]
+fn nobody_is_told_to_switch_on_a_drained_host_that_was_unplugged() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
+events: [{ at: Mon 18:00, drain: host2, by: anna }, { at: Mon 18:10, cut: host2 }]",
+    );
+    scene.at("Mon 18:20", "anna has drained host2, and pulled its plug");
+    scene.notifications();
+    scene.spot("why host2");
+    overview(&mut scene);
+    scene.matches("drained-and-unplugged");
+}

@@ -148,11 +148,14 @@ fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocke
         return None;
     }
 
-    Some(if ctx.seen.is_machine(host) {
+    let is_joining = is_own_host_joining(ctx.seen, host);
+    Some(if record.drained().is_some() && !is_joining {
+        blocked!("host_missing/drained", host)
+    } else if ctx.seen.is_machine(host) {
         blocked!(MACHINES, "host_missing", host)
     } else if ctx.seen.standalone.is_some() {
         blocked!("host_missing/standalone", host)
-    } else if is_own_host_joining(ctx.seen, host) {
+    } else if is_joining {
         blocked!("host_missing/here", host)
     } else {
         blocked!("host_missing", host)
