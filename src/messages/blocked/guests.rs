@@ -145,7 +145,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "guest_off",
-        "guest {guest} was shut down or has crashed; spot does not start it again",
+        "guest {guest} has been off since {since}. It was shut down or has crashed, so spot starts it only on demand",
         "start it in PVE, or run spot up --guest {guest}",
     ),
     (

@@ -223,9 +223,10 @@ fn votes_verdict(host: Option<&HostView>) -> Verdict {
 
 fn guest_verdict(problem: &Problem, host: Option<&HostView>, guest: Option<&GuestView>) -> Verdict {
     // A guest that was left off is reported once for each stop, however often its host sleeps
-    // meanwhile. The person who starts it again needs no all-clear.
+    // meanwhile. The person who starts or requests it needs no all-clear.
     if problem.code == BlockCode::GuestOff {
-        let is_dropped = guest.is_some_and(|guest| has_run_since(guest, problem.since));
+        let is_dropped =
+            guest.is_some_and(|guest| guest.asked.is_some() || has_run_since(guest, problem.since));
         return Verdict { is_solved: false, is_dropped };
     }
 

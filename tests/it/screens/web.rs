@@ -372,6 +372,23 @@ events:
 }
 
 #[test]
+fn a_guest_that_is_requested_is_no_longer_said_to_stay_off() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 21:30\nends: Tue 01:00
+events: [{ at: Mon 22:00, stop_guest: 201 }]",
+    );
+    let is_listed =
+        |scene: &Scene| scene.published().status.has_problem(spot_messages::BlockCode::GuestOff);
+
+    scene.at("Mon 23:30", "jellyfin was shut down, and its host has gone off");
+    assert!(is_listed(&scene));
+
+    scene.spot("up --guest 201 --no-wait");
+    scene.at("Mon 23:31", "its host is being woken for it");
+    assert!(!is_listed(&scene));
+}
+
+#[test]
 fn notifications_after_the_first_start() {
     let rest = "hosts: [{ name: host3, state: on }]\nbegins: Sat 10:00\nends: Sat 14:00";
     let mut scene = Scene::start(&format!("{STOCK}\n{rest}"));

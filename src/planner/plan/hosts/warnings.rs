@@ -331,10 +331,10 @@ fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     for (&vmid, record) in &ctx.ledger.guests {
         let may_be_left_locked =
             record.failures.contains_key(&AttemptKind::Guest) || record.should_run();
-        let is_recorded_as_off =
-            record.last.as_ref().is_some_and(|last| last.what == GuestState::Off);
+        let off_since =
+            record.last.as_ref().filter(|last| last.what == GuestState::Off).map(|last| last.at);
         let has_failed_to_arrive = record.failures.contains_key(&AttemptKind::Arrival);
-        if !may_be_left_locked && !is_recorded_as_off && !has_failed_to_arrive {
+        if !may_be_left_locked && off_since.is_none() && !has_failed_to_arrive {
             continue;
         }
 
@@ -349,12 +349,12 @@ fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
             blocked.push(locked(guest, "migrate"));
         }
 
-        if is_recorded_as_off
+        if let Some(since) = off_since
             && !will_be_started(ctx, guest)
             && is_missed(ctx, guest)
             && (guest.phase.is_stopped() || guest.status == RunState::Unknown)
         {
-            blocked.push(blocked!("guest_off", guest = vmid).host(&guest.host));
+            blocked.push(blocked!("guest_off", guest = vmid, since).host(&guest.host));
         }
         if has_failed_to_arrive && let RunState::Other(state) = &guest.status {
             blocked.push(blocked!("guest_left_paused", host = guest.host, guest = vmid, state));

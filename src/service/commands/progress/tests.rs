@@ -416,7 +416,9 @@ fn each_long_step_of_a_down_names_its_end_and_keeps_to_it() {
 fn a_command_waits_for_its_host_and_not_for_a_door_or_a_stopped_guest() {
     let mut home = Home::paused();
     let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
-    home.plan.blocked.extend([door, blocked!("guest_off", guest = Vmid(131)).host(&host3())]);
+    home.plan
+        .blocked
+        .extend([door, blocked!("guest_off", guest = Vmid(131), since = "18:00").host(&host3())]);
     home.plan.add_refusals(vec![blocked!("min_on", host = host3()).until(at(60))]);
     assert_eq!(home.annas_command(0, HostState::On).hold, Some(BlockCode::MinOn));
 }
