@@ -1,10 +1,11 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
 
+use jiff::Timestamp;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use spot_messages::{ReasonCode, SuggestedCommand, Verb, advice};
+use spot_messages::{PurposeCode, ReasonCode, SuggestedCommand, Verb, advice};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    CommandView, CommandWant, DoorState, DoorView, HostView, StateCode, Status,
+    CommandView, CommandWant, DoorState, DoorView, HostView, OperationView, StateCode, Status,
 };
 
 /// The actions on a host.
@@ -269,6 +270,21 @@ fn pending_down<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandVi
 /// The [`pending_down`] of a host, unless something keeps the host on.
 pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
     pending_down(status, host).filter(|down| down.hold.is_none())
+}
+
+/// Since when a host that is still on has been turning off, by a command or because nothing needs it.
+pub(super) fn turning_off_since(status: &Status, host: &HostView) -> Option<Timestamp> {
+    if let Some(down) = turning_off(status, host) {
+        return Some(down.since);
+    }
+    if !host.should_be_off() || host.main_reason.is_some() {
+        return None;
+    }
+
+    let is_drain = |operation: &&OperationView| {
+        operation.host == host.name && operation.purpose.code() == PurposeCode::Empty
+    };
+    status.operations.iter().find(is_drain).map(|drain| drain.since)
 }
 
 /// The label and the address of the button for a command that a sentence offers, unless that would

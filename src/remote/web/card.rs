@@ -84,10 +84,10 @@ pub(super) fn framed(
 ) -> Markup {
     let name = escaped(host.name.as_str());
     let status = ctx.status();
-    let down = buttons::turning_off(status, host);
+    let is_turning_off = buttons::turning_off_since(status, host).is_some();
 
     html! {
-        article.host data-state=(host.state) data-going[down.is_some()]
+        article.host data-state=(host.state) data-going[is_turning_off]
             data-fault[ctx.fault(host).is_some()] data-host=(name) {
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }

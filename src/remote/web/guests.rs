@@ -247,8 +247,8 @@ fn state_word<'g>(ctx: &PageContext<'_>, guest: &'g GuestView) -> &'g str {
 /// What follows the state of a guest: its use, its request, and a stop that has failed.
 fn remarks(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let mut remarks = Vec::new();
-    if guest.in_use.is_some() {
-        remarks.push("in use".to_owned());
+    if let Some(in_use) = guest.in_use {
+        remarks.push(in_use.label().to_owned());
     }
     if let Some(asked) = guest.asked.as_ref().filter(|asked| asked.host != guest.host) {
         remarks.push(format!("will run on {}", escaped(asked.host.as_str())));

@@ -10,7 +10,7 @@ use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::week::Outlook;
 use spot_planner::status::{BlockView, HostView, ModeCode, Problem, StateCode, Status, escaped};
 
-use super::buttons::turning_off;
+use super::buttons::turning_off_since;
 use super::card::{holds_up_drain, is_hint};
 use super::page::{CARDS, PageContext, counted, host_path, is_skipped_backup};
 use super::{problem_titles, problems};
@@ -153,7 +153,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
     }
 
     let turning_off_hosts: Vec<&HostView> =
-        status.hosts.iter().filter(|host| turning_off(status, host).is_some()).collect();
+        status.hosts.iter().filter(|host| turning_off_since(status, host).is_some()).collect();
     if !turning_off_hosts.is_empty() {
         return are(&turning_off_hosts, "turning off");
     }
@@ -191,6 +191,14 @@ pub(super) struct NextChange {
 
 /// The next change that depends only on the time. It is read from the same hours as `/week` shows.
 pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<NextChange> {
+    // Nothing is switched as planned without data or quorum.
+    if status.quorate != Some(true)
+        || status.trouble.is_some()
+        || status.has_problem(BlockCode::Unseen)
+    {
+        return None;
+    }
+
     // The hosts that change at each time, by whether they are on afterwards.
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in

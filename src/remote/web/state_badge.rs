@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 use spot_planner::status::{HostView, StateCode, Status};
 
-use super::buttons::turning_off;
+use super::buttons::turning_off_since;
 use super::page::PageContext;
 
 pub(super) fn badges(status: &Status, host: &HostView) -> Markup {
@@ -28,10 +28,7 @@ fn shows_power_state(status: &Status, host: &HostView) -> bool {
 /// Since when the host is on or off. It names that state if no badge does.
 pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let status = ctx.status();
-    let since = match turning_off(status, host) {
-        Some(down) => Some(down.since),
-        None => host.since,
-    };
+    let since = turning_off_since(status, host).or(host.since);
 
     html! {
         @if let Some(since) = since {
@@ -44,7 +41,7 @@ pub(super) fn since(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 }
 
 fn power_state<'h>(status: &Status, host: &'h HostView) -> &'h str {
-    match turning_off(status, host) {
+    match turning_off_since(status, host) {
         Some(_) => "turning off",
         None => host.state.word(),
     }

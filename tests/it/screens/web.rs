@@ -177,6 +177,28 @@ fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
 }
 
 #[test]
+fn a_host_whose_guests_leave_at_the_end_of_its_window_is_turning_off() {
+    let mut scene = Scene::start("home: demo\nbegins: Mon 21:30\nends: Tue 00:00");
+    scene.at("Mon 23:01", "minecraft is migrating");
+    overview(&mut scene);
+    scene.matches("web-scheduled-power-off");
+}
+
+#[test]
+fn no_switch_is_announced_without_data_from_pve() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 09:00\nends: Mon 12:00
+events: [{ at: Mon 10:00, api_down: { host: host1, for: 1h } }]",
+    );
+    scene.at("Mon 09:50", "all is well");
+    assert!(load(&mut scene, "/").contains("Next: host2 on at"));
+
+    scene.at("Mon 10:20", "the only host that is on does not respond");
+    let page = load(&mut scene, "/");
+    assert!(page.contains("gets no data from PVE") && !page.contains("Next: "), "{page}");
+}
+
+#[test]
 fn a_host_whose_wake_has_failed_is_not_called_on() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 07:00\nends: Mon 09:00

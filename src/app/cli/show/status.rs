@@ -302,8 +302,8 @@ pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> St
     if let Some(lease) = &guest.asked {
         let by = console.localised(&escaped(&lease.by));
         notes.push(format!("requested on {} by {by}", lease.host));
-    } else if guest.in_use.is_some() {
-        notes.push("in use".to_owned());
+    } else if let Some(in_use) = guest.in_use {
+        notes.push(in_use.label().to_owned());
     } else if !guest.needed_by.is_empty() {
         let users = guest.needed_by.iter().map(|user| console.guest(*user));
         notes.push(format!("needed by {}", spot_messages::list(users)));

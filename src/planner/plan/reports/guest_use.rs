@@ -63,6 +63,11 @@ impl From<LoadFigures> for MeasuredUse {
 }
 
 impl GuestUse {
+    /// The words beside the name of the guest.
+    pub fn label(&self) -> &'static str {
+        if self.over_at.is_some() { "in use a moment ago" } else { "in use" }
+    }
+
     /// Each measurement that has reached its threshold: `18 % CPU (busy from 10 %)`.
     pub fn evidence(&self) -> Option<String> {
         let measured = self.measured?;
