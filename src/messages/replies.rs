@@ -94,16 +94,16 @@ pub const ROWS: &[Row] = &[
     // Where a guest will run.
     ("guest/resumes", "guest {guest} has suspended itself on {to}, and is resumed", ""),
     ("guest/runs", "guest {guest} runs on {to}", ""),
-    ("guest/starts", "guest {guest} starts on {to} when the host is ready", ""),
+    ("guest/starts", "guest {guest} starts on {to}{when}", ""),
     (
         "guest/stays_behind",
         "guest {guest} will start on {to}, because it cannot move to {preferred} once {to} is off",
         "",
     ),
-    ("guest/moves", "guest {guest} runs on {from} and moves to {to} when the host is ready", ""),
+    ("guest/moves", "guest {guest} runs on {from} and moves to {to}{when}", ""),
     (
         "guest/moves_and_starts",
-        "guest {guest} moves from {from} to {to} and starts there when the host is ready",
+        "guest {guest} moves from {from} to {to} and starts there{when}",
         "",
     ),
     // Refused.

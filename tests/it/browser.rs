@@ -655,7 +655,9 @@ fn a_guest_is_started_given_back_and_stopped() {
 
         // Its name leads to its details, which are unfolded.
         browser.click("a[href$='#guest-203']").await;
-        browser.open_dialog("a[href='/ask/release-guest/203']", "no longer keeps host2 on").await;
+        browser
+            .open_dialog("a[href='/ask/release-guest/203']", "This ends your request for guest")
+            .await;
         browser.confirm_dialog().await;
         browser.until("!document.getElementById('guests').innerText.includes('request')").await;
 

@@ -206,7 +206,7 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         let meaning = "The guest is shut down, so that its host can sleep.";
         offered.push((stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned())));
     } else if request_of_user(ctx, guest).is_some() {
-        let meaning = "The guest no longer keeps its host on for you.";
+        let meaning = "The guest follows its rule again.";
         offered.push((release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned())));
     }
 

@@ -15,6 +15,7 @@ use spot_planner::ledger::LeaseOrigin;
 use spot_planner::plan::outlasts_lease;
 use spot_policy::GuestRule;
 
+use super::instructions::describe_lease;
 use super::{Accepted, CommandContext, LeaseRequest};
 use crate::{CommandReply, GuestRef};
 
@@ -108,7 +109,12 @@ impl CommandContext<'_> {
             Some(to) if to != host => {
                 text!(REPLIES, "guest/stays_behind", guest = vmid, to, preferred = host)
             }
-            Some(_) | None => describe(vmid, guest, runs, &target),
+            Some(_) | None => {
+                let is_ready = lease_request.from.is_none()
+                    && self.ledger.host(host).ready.is_some()
+                    && !self.ledger.is_powering_off(host);
+                describe(vmid, guest, runs, &target, is_ready)
+            }
         });
 
         if !runs && let Some(facts) = self.facts() {
@@ -131,9 +137,8 @@ impl CommandContext<'_> {
             for lease in
                 record.leases.iter().filter(|lease| lease.by == by && lease.guest == Some(guest))
             {
-                let sentence = Text::from(format!(
-                    "your request for guest {guest} ends, and no longer keeps {host} on"
-                ));
+                let sentence =
+                    text!(REPLIES, "others/end", leases = describe_lease(host, lease, by));
                 accepted.add(Accepted::recording(self.end_lease(host, lease, by), sentence));
             }
         }
@@ -333,23 +338,30 @@ fn odd_state(vmid: Vmid, guest: &ObservedGuest) -> CommandReply {
     refused!("odd_state", guest = vmid, state, host = guest.host)
 }
 
-/// What happens to the guest once its host is ready.
-fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, target: &TargetHost) -> Text {
+/// What happens to the guest: at once if its `target` is ready, and otherwise after that.
+fn describe(
+    vmid: Vmid,
+    guest: &ObservedGuest,
+    runs: bool,
+    target: &TargetHost,
+    is_ready: bool,
+) -> Text {
+    let when = if is_ready { "" } else { " when the host is ready" };
     let is_suspended = guest.status.is_suspended();
     let from = &guest.host;
     let to = &target.host;
     let what = if from != to {
         if runs || is_suspended {
-            text!(REPLIES, "guest/moves", guest = vmid, from, to)
+            text!(REPLIES, "guest/moves", guest = vmid, from, to, when)
         } else {
-            text!(REPLIES, "guest/moves_and_starts", guest = vmid, from, to)
+            text!(REPLIES, "guest/moves_and_starts", guest = vmid, from, to, when)
         }
     } else if is_suspended {
         text!(REPLIES, "guest/resumes", guest = vmid, to)
     } else if runs {
         text!(REPLIES, "guest/runs", guest = vmid, to)
     } else {
-        text!(REPLIES, "guest/starts", guest = vmid, to)
+        text!(REPLIES, "guest/starts", guest = vmid, to, when)
     };
     match &target.because {
         Some(because) => format!("{what} ({because})").into(),

@@ -1,6 +1,6 @@
 //! `spot down --guest`: shuts down a guest that `spot` has started on request.
 
-use spot_messages::{Text, list, text};
+use spot_messages::{list, text};
 use spot_model::{Here, Vmid};
 use spot_planner::facts::usage::activity::use_state;
 use spot_planner::facts::{Facts, Guest};
@@ -42,13 +42,11 @@ impl CommandContext<'_> {
             |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
         for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
             accepted.entries.push(self.end_lease(host, lease, by));
+            let sentence = text!(REPLIES, "others/end", leases = describe_lease(host, lease, by));
             if lease.by == by {
-                accepted.sentences.push(format!("your request no longer keeps {host} on").into());
+                accepted.sentences.push(sentence);
             } else {
-                accepted.mention_others(Text::from(format!(
-                    "this ends {}",
-                    describe_lease(host, lease, by)
-                )));
+                accepted.mention_others(sentence);
             }
         }
         accepted.sentences.dedup();

@@ -155,6 +155,21 @@ fn a_guest_that_was_started_waits_for_its_host_and_has_no_start_button() {
 }
 
 #[test]
+fn a_request_for_a_guest_on_an_always_on_host_neither_awaits_that_nor_keeps_it_on() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 09:00\nends: Mon 12:00
+guests: [{ vmid: 150, kind: vm, name: lab, host: host1, state: stopped }]",
+    );
+    scene.at("Mon 10:00", "anna starts a guest on host1");
+    scene.spot("up --guest 150 --no-wait");
+
+    scene.at("Mon 10:10", "she is done");
+    confirmation(&mut scene, "/ask/release-guest/150");
+    scene.spot("down --guest 150 --no-wait");
+    scene.matches("guest-on-always-on-host");
+}
+
+#[test]
 fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
     let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
     scene.at("Mon 19:00", "anna starts a guest");
