@@ -571,7 +571,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         says(".state", "on").await;
         says("a.switch", "Cancel turn-off").await;
 
-        press("a.switch", "Undo turning off host2?").await;
+        press("a.switch", "Cancel the turn-off of host2?").await;
         says("a.switch", "Turn off").await;
         assert_eq!(browser.script(&reasons).await, before);
 

@@ -124,7 +124,7 @@ impl HostAction {
             HostAction::TestWake => format!("test waking {name}"),
             HostAction::Freeze => format!("freeze {name}"),
             HostAction::Unfreeze => format!("unfreeze {name}"),
-            HostAction::Undo => format!("undo turning off {name}"),
+            HostAction::Undo => format!("cancel the turn-off of {name}"),
         }
     }
 

@@ -193,7 +193,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
             @else if window.opens <= now { span.badge data-run="running" { "now" } }
             @else if is_unchosen { span.badge { "hours not chosen yet" } }
             @else if ctx.offers_actions() && can_switch {
-                a.button href=(bookings::address(ctx, Wants::Off, &window.host, (window.opens, end))) {
+                a.button href={ (bookings::address(ctx, Wants::Off, &window.host, (window.opens, end))) "&skip=true" } {
                     "Skip" span.unseen { " " (host) " " (ctx.period(window.opens, end)) }
                 }
             }

@@ -86,6 +86,7 @@ fn a_time_of_day_is_enough_for_an_end() {
         "/ask/book-on/host3?from=2026-01-10T20:00&until=02:00&until_day=2026-01-12",
         "/ask/up/host3?until=25:00",
         "/ask/up/host3?until_day=2028-01-01",
+        "/ask/up/host3?until_day=9999-12-31",
         "/ask/guest/nobody",
         "/ask/undo/host2",
     ] {

@@ -346,6 +346,11 @@ fn the_hours_of_a_host_and_the_week() {
         section(&mut scene, "/week", id);
     }
     section(&mut scene, "/", "summary");
+
+    let page = load(&mut scene, "/week");
+    let (before, _) = page.split_once("\">Skip<").expect(&page);
+    let (_, address) = before.rsplit_once('"').expect(&page);
+    confirmation(&mut scene, &address.replace("&amp;", "&"));
     scene.matches("web-week");
 }
 

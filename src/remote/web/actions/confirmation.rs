@@ -118,6 +118,7 @@ pub(super) fn page(
                 input type="hidden" name="hours" value=(given.hours);
                 input type="hidden" name="end_typed" value=(given.end_typed);
                 @if given.all { input type="hidden" name="all" value="true"; }
+                @if given.skip { input type="hidden" name="skip" value="true"; }
                 @if let Some(at) = given.begins { input type="hidden" name="begins" value=(at.to_string()); }
                 @if let Some(key) = &given.key { input type="hidden" name="key" value=(key); }
                 @if let Some(hosts) = &given.with { input type="hidden" name="with" value=(hosts); }
@@ -127,7 +128,8 @@ pub(super) fn page(
                 }
                 p.choice {
                     button.primary type="submit" disabled[!is_possible && !has_time] {
-                        @if is_booking { "Save booking" }
+                        @if given.skip { "Skip" }
+                        @else if is_booking { "Save booking" }
                         @else if is_down && has_to_wait(preview) { "Turn off when possible" }
                         @else { (title) }
                     }

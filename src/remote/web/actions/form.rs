@@ -16,6 +16,9 @@ use url::form_urlencoded;
 use crate::web::buttons::HostAction;
 use crate::web::page::{PageContext, host_path};
 
+/// A time in this year or a later one may be more than a [`Timestamp`] can hold.
+const LAST_YEAR: u32 = 9999;
+
 impl HostAction {
     fn command(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
         let host = host.clone();
@@ -143,6 +146,9 @@ impl Action {
                 "" => "When should all hosts be off".to_owned(),
                 hosts => format!("When should {hosts} be off"),
             },
+            Action::Book(Wants::Off, host) if given.skip => {
+                format!("Skip a window of {}", host.name)
+            }
             Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
             Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
             Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),
@@ -181,6 +187,9 @@ pub(super) struct ActionForm {
     /// A booking to be off is for all hosts that may sleep.
     #[serde(default)]
     pub all: bool,
+    /// A booking to be off comes from the Skip button of a window.
+    #[serde(default)]
+    pub skip: bool,
     /// The hosts that `all` stood for when the effects were shown.
     #[serde(default)]
     pub shown_hosts: String,
@@ -233,6 +242,7 @@ impl ActionForm {
             ("hours", self.hours.clone()),
             ("because", self.because.clone()),
             ("all", self.all.to_string()),
+            ("skip", if self.skip { "true".to_owned() } else { String::new() }),
             ("door", self.door.clone()),
             ("begins", self.begins.map(|at| at.to_string()).unwrap_or_default()),
             ("key", self.key.clone().unwrap_or_default()),
@@ -334,14 +344,20 @@ impl ActionForm {
             time.is_none() && (needs_both || !field.is_empty())
         };
         let now = ctx.status().at;
+        let is_out_of_range = |field: &str| {
+            let (year, _) = field.split_once('-').unwrap_or_default();
+            year.parse().is_ok_and(|year: u32| year >= LAST_YEAR)
+        };
 
-        let (sentence, remedy) = if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
+        let (sentence, remedy) = if is_out_of_range(&self.from) || is_out_of_range(&self.until) {
+            ("That is too far ahead", "Check the year.")
+        } else if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
             let needed = if needs_both {
                 "The start and the end each need a day and a time."
             } else {
                 "A start needs a day and a time, and an end needs at least one of them."
             };
-            ("A time is missing or incomplete", needed)
+            ("A time is missing or invalid", needed)
         } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {
             ("The start is in the past", "Choose a later one.")
         } else if until.is_some_and(|until| until <= now) {
