@@ -73,6 +73,15 @@ impl EnergyView {
         self.months.is_empty()
     }
 
+    /// The money that all hosts have saved, if the months reach back to that one, such as `2026-01`.
+    pub fn saved_money_since(&self, month: &str) -> Option<Thousandths> {
+        if self.months.last()?.month.as_str() > month {
+            return None;
+        }
+        let totals = self.months.iter().filter(|row| row.host.is_none());
+        totals.map(|row| Some(row.saved_money?.0)).sum::<Option<u64>>().map(Thousandths)
+    }
+
     /// The rows of the newest month, and with `before` those of as many earlier ones.
     pub fn latest(&self, before: usize) -> impl Iterator<Item = &MonthView> {
         self.months.chunk_by(|row, next| row.month == next.month).take(before + 1).flatten()

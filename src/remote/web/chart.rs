@@ -127,7 +127,7 @@ impl Chart<'_> {
         let right = self.position(until);
         html! {
             @if right > left {
-                rect x=(percent(left)) width=(percent(right - left)) height="100%" { title { (title) } }
+                rect x=(percent(left)) width=(percent(right - left)) height="100%" { title { (title.replace('`', "")) } }
             }
         }
     }

@@ -64,7 +64,11 @@ fn present_power(ctx: &PageContext<'_>) -> Markup {
 /// The energy and the money saved since counting began. Without `watts` only the hours are known.
 fn total(ctx: &PageContext<'_>) -> Markup {
     let savings = &ctx.status().savings;
-    let money = savings.total.money.zip(savings.currency.as_ref());
+    // The table in Week has the price of each hour, and knows the time in which a host boots.
+    let by_months = savings.since.and_then(|since| {
+        ctx.status().energy.saved_money_since(&ctx.local.at(since).strftime("%Y-%m").to_string())
+    });
+    let money = by_months.or(savings.total.money).zip(savings.currency.as_ref());
     let (figure, label) = match savings.total.kwh {
         Some(kwh) => (energy(kwh), "Saved"),
         None => (hours(time_off(&savings.total)), "Total time off"),

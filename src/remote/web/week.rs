@@ -182,13 +182,15 @@ fn meaning_of_gaps(chart: &Chart<'_>, week: &Week) -> &'static str {
     if was_stopped { "Off, or spot was not running" } else { "Off" }
 }
 
-/// The periods of the coming chart in words, folded.
+/// The coming periods in words, folded. One that ends in the minute of its beginning is left out.
 fn coming_times<'a>(chart: &Chart<'a>, week: &'a Week) -> Markup {
+    let minute = |at: Timestamp| at.as_second() / 60;
     let lists = week.hosts.iter().map(|hours| {
-        let periods = coming_row(chart, hours).periods;
+        let periods: Vec<_> = hours.planned.iter().filter(|period| chart.shows(period)).collect();
         let lines = periods
             .iter()
-            .map(|period| html! { (key(period.kind)) " " (chart.describe(period, &periods)) })
+            .filter(|period| period.open || minute(period.from) < minute(period.until))
+            .map(|period| html! { (key(period.kind)) " " (chart.ctx.words(&chart.describe(period, &periods))) })
             .collect();
         (hours, lines)
     });

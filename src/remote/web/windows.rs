@@ -64,7 +64,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
             (policy_editing::how_to_change(ctx, "the regular hours"))
             @for door in ctx.status().doors.iter().filter(|door| door.host.is_some()) {
                 p.small {
-                    (ctx.localise(&door.describe())) "."
+                    (ctx.words(&door.describe())) "."
                     @for sentence in door.describe_address() { br; (ctx.sentence(&sentence)) }
                     @if ctx.offers_actions() && let Some(address) = start_anyway(door) {
                         " It does not wake anything at the moment. "

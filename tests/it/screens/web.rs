@@ -355,6 +355,17 @@ fn the_hours_of_a_host_and_the_week() {
 }
 
 #[test]
+fn week_shows_a_key_of_the_policy_as_code() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 09:00\nends: Mon 12:00
+events: [{ at: Mon 09:10, up: host3, for: 5m, by: anna }]",
+    );
+    scene.at("Mon 09:17", "only `min_on` keeps host3 on");
+    let page = load(&mut scene, "/week");
+    assert!(page.contains("<code>min_on</code>") && !page.contains('`'), "{page}");
+}
+
+#[test]
 fn the_history_and_the_pages_of_its_actions() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 16:30\nends: Tue 02:00

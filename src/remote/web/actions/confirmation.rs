@@ -298,7 +298,7 @@ fn guests_in_use(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
             @let outcome = GuestPreview { in_use: false, ..guest.clone() }.what_will_happen();
             p.note.warn {
                 strong { (ctx.title(&ctx.guest(guest.guest))) " is in use." }
-                " " (subject) " " (ctx.localise(&outcome)) "."
+                " " (subject) " " (ctx.words(&outcome)) "."
             }
         }
     }
@@ -316,7 +316,7 @@ fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
             h2 { (heading) }
             dl { @for guest in guests {
                 dt { (ctx.guest(guest.guest)) } " "
-                dd { (ctx.localise(&guest.what_will_happen())) }
+                dd { (ctx.words(&guest.what_will_happen())) }
             } }
         }
     }
