@@ -33,7 +33,7 @@ pub const ROWS: &[Row] = &[
     (
         "host_missing",
         "{host} stopped answering while it was needed",
-        "check {host}; switch it on, or [spot up {host}]",
+        "check {host}; press its power button, or wake it from here: [spot up {host}]",
     ),
     (
         "backup_missed",

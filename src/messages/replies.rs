@@ -138,7 +138,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "booking/unproven",
-        "{host} stays on until it has passed a test wake: [spot test-wake {host}]",
+        "{host} stays on, because spot may be unable to wake it; [spot test-wake {host}] first",
         "",
     ),
     (

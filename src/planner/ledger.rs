@@ -92,7 +92,9 @@ pub use host::{
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
-pub use lease::{BY_HAND, CommandNumber, CommandTag, Lease, LeaseOrigin, job_holder};
+pub use lease::{
+    BOOKING_BEGINS, BY_HAND, CommandNumber, CommandTag, Lease, LeaseOrigin, job_holder,
+};
 pub use links::{HourLink, HourLinks};
 pub use maintenance::MaintenanceRun;
 pub use not_moved::NotMoved;

@@ -318,7 +318,7 @@ fn lost_host_alert(host: &HostView) -> Option<Alert> {
     } else if host.always_on() {
         format!("check {name}, and switch it on")
     } else {
-        format!("check {name}; switch it on, or spot up {name}")
+        format!("check {name}; press its power button, or wake it from here: spot up {name}")
     };
 
     Alert::defined(AlertTopic::Lost.host_key(host), format!("{name} stopped responding"), remedy)

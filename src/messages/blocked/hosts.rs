@@ -95,7 +95,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "host_missing",
         "{host} stopped responding; spot does not start its guests elsewhere",
-        "check {host}; switch it on, or [spot up {host}]",
+        "check {host}; press its power button, or wake it from here: [spot up {host}]",
     ),
     (
         "host_missing/drained",
@@ -110,7 +110,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "host_missing/standalone",
         "{host} does not answer: it was shut down manually, has crashed or lost its network",
-        "check {host}; switch it on, or [spot up {host}]",
+        "check {host}; press its power button, or wake it from here: [spot up {host}]",
     ),
     (
         "maintenance",

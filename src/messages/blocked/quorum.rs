@@ -11,7 +11,7 @@ pub(super) const ROWS: &[Row] = &[
     (
         "rescue_impossible/by_hand",
         "the cluster has too few votes; {host} has {votes}, and was shut down or rebooted manually",
-        "unless it is rebooting, switch it on, or [spot up {host}]",
+        "unless it is rebooting, press its power button, or wake it from here: [spot up {host}]",
     ),
     (
         "rescue_impossible/frozen",

@@ -6,6 +6,8 @@ use spot_model::{HostName, Vmid};
 
 /// The holder of the lease of a host that was switched on manually.
 pub const BY_HAND: &str = "by hand";
+/// Why a booking ends when it becomes a lease. Journals have these words.
+pub const BOOKING_BEGINS: &str = "the booked time begins";
 
 /// The identity of a person's command: the millisecond in which it was given, or the next number
 /// that was free. So instructions that no command made can be ordered among commands by their time.

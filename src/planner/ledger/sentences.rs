@@ -263,7 +263,9 @@ impl fmt::Display for Entry {
             Entry::BackupBegan { host, storages, .. } => backups::began(host, storages),
             Entry::BackupOver { host, how, .. } => backups::ended(host, how),
             Entry::BackupNeedsChanged { host, jobs } => backups::needs_changed(host, jobs),
-            Entry::UsedSinceBackup { host } => format!("{host} is in use after its last backup"),
+            Entry::UsedSinceBackup { host } => {
+                format!("{host} has been in use since its last backup, so a new one is due")
+            }
             Entry::BackupJudged { job, result } => backups::result(job, result),
             Entry::GuestResumedForBackup { guest, job, .. } => backups::guest_resumed(*guest, job),
             Entry::GuestKeptAfterBackup { guest } => backups::guest_kept(*guest),
@@ -287,7 +289,7 @@ impl fmt::Display for Entry {
             Entry::ProblemRaised { severity, accepted, sentence, .. } => {
                 operations::problem_raised(*severity, *accepted, sentence)
             }
-            Entry::BlockLifted { sentence, .. } => operations::block_lifted(sentence),
+            Entry::BlockLifted { code, sentence, .. } => operations::block_lifted(code, sentence),
             Entry::Refused { request, sentence, .. } => operations::refused(request, sentence),
         };
 

@@ -9,7 +9,7 @@ use super::schedule;
 use crate::facts::Facts;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::allows_staying_on;
-use crate::ledger::{CommandTag, Entry, Lease};
+use crate::ledger::{BOOKING_BEGINS, CommandTag, Entry, Lease};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let bookings = &facts.ledger.host(host).bookings;
@@ -59,7 +59,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
 
             if is_unexpired {
                 let tag = CommandTag { booked_from: Some(booked.since), ..booked.tag.clone() };
-                entries.push(booked.unbooked(host, "the booked time begins".to_owned()));
+                entries.push(booked.unbooked(host, BOOKING_BEGINS.to_owned()));
                 entries.push(Lease { tag, ..booked.clone() }.granted(host));
             } else if !facts.is_clock_in_doubt() {
                 // While the clock is in doubt, a booking may begin, but is never dropped as over.

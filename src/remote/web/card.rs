@@ -143,7 +143,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 fn with_end(ctx: &PageContext<'_>, sentence: &str, label: &str, end: Option<Timestamp>) -> Markup {
     html! {
         (ctx.sentence(sentence))
-        @if let Some(end) = end { (ctx.time_note(label, end)) }
+        @if let Some(end) = end { (ctx.time_note_after(sentence, label, end)) }
     }
 }
 
@@ -178,7 +178,7 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
     html! {
         (reason_sentence(ctx, host, reason))
         @if let Some(until) = host.shown_end(reason) && !turns_off_at(until) && host.effect_of(reason).is_none() {
-            (ctx.time_note("until", until))
+            (ctx.time_note_after(&reason.sentence, "until", until))
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use spot_messages::{BlockCode, Text};
-use spot_planner::status::{CommandState, CommandView, HostView, escaped};
+use spot_planner::status::{CommandState, CommandView, CommandWant, HostView, escaped};
 
 use super::bookings;
 use super::buttons::{HostAction, address};
@@ -58,7 +58,7 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                         // The card shows a block by itself, with its remedy.
                         @let is_blocked = command.hold.iter().any(is_on_card);
                         p {
-                            @if is_blocked { "The command is waiting." }
+                            @if is_blocked { (what_waits(command.want)) " has to wait for now." }
                             @else { (ctx.sentence(&command.sentence)) }
                             span.dim {
                                 " Requested"
@@ -72,6 +72,16 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                 }
             }
         }
+    }
+}
+
+fn what_waits(want: CommandWant) -> &'static str {
+    match want {
+        CommandWant::Up => "The start",
+        CommandWant::Down => "The turn-off",
+        CommandWant::Drain => "The drain",
+        CommandWant::TestWake => "The test wake",
+        CommandWant::StopGuest => "The stop of the guest",
     }
 }
 

@@ -196,6 +196,15 @@ impl<'a> PageContext<'a> {
         html! { " " span.dim { (with_capital(label)) " " (self.when(at)) "." } }
     }
 
+    /// The same, unless the `sentence` before it has that time already.
+    pub(super) fn time_note_after(&self, sentence: &str, label: &str, at: Timestamp) -> Markup {
+        if Text::from(sentence).names_time(at) {
+            Markup::default()
+        } else {
+            self.time_note(label, at)
+        }
+    }
+
     /// A time: exact in the attributes, short in the text.
     pub(super) fn when(&self, at: Timestamp) -> Markup {
         let exact = self.local.stamp(at);
@@ -236,7 +245,7 @@ impl<'a> PageContext<'a> {
             li.hold.bad[self.is_fault(block)] {
                 p {
                     (self.sentence_of_block(block))
-                    @if let Some(until) = block.until { (self.time_note(block.until_label(), until)) }
+                    @if let Some(until) = block.until { (self.time_note_after(&block.sentence, block.until_label(), until)) }
                 }
                 (self.remedy(&block.remedy))
                 (below)

@@ -164,10 +164,11 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
             format!("{} request for {guest}{host}{until}{because}", whose(by, reader)).into()
         }
         (LeaseOrigin::Button | LeaseOrigin::Start, _) => {
-            format!("the time{until} that {host} got when it was switched on manually").into()
+            format!("the automatic request for {host}{until} (from its manual start)").into()
         }
         (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => {
-            format!("the time{until} that {host} got when spot found it running").into()
+            format!("the automatic request for {host}{until} (made when spot found it running)")
+                .into()
         }
     }
 }

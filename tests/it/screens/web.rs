@@ -391,6 +391,37 @@ events:
 }
 
 #[test]
+fn the_history_says_that_a_booking_begins_and_that_a_skip_costs_a_backup() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 20:00
+events:
+  - { at: Mon 18:00, down: host3, from: Tue 02:00, for: 3h, by: anna }
+  - { at: Mon 18:05, up: host3, from: Mon 18:30, for: 1h, by: anna }",
+    );
+    scene.at("Mon 18:40", "anna has skipped the backup of host3, and booked it for now");
+    let page = load(&mut scene, "/history?host=host3&steps=on");
+    assert!(page.contains("The booking by anna for host3 begins."), "{page}");
+    assert!(
+        page.contains("A backup will be missed: ") && !page.contains("Blocked: backup"),
+        "{page}"
+    );
+}
+
+#[test]
+fn a_wait_names_its_command_and_gives_its_end_once() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 21:30\nends: Tue 00:00
+guests: [{ vmid: 201, deaf: true }]",
+    );
+    scene.at("Mon 22:30", "anna turns host2 off, but jellyfin ignores its shutdown");
+    scene.spot("down host2 --no-wait");
+
+    scene.at("Mon 22:40", "that has timed out");
+    cards(&mut scene, "/host/host2");
+    scene.matches("web-slow-shutdown");
+}
+
+#[test]
 fn the_search_of_the_history_finds_what_its_rows_show() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 16:30\nends: Tue 13:00

@@ -5,7 +5,8 @@ use spot_model::{HostName, Vmid};
 
 use super::prefixed;
 use crate::ledger::{
-    BY_HAND, CommandNumber, Entry, HourLink, Lease, LeaseOrigin, OffBooking, PausedBy,
+    BOOKING_BEGINS, BY_HAND, CommandNumber, Entry, HourLink, Lease, LeaseOrigin, OffBooking,
+    PausedBy,
 };
 
 pub(super) fn pause_begun(
@@ -55,9 +56,7 @@ pub(super) fn lease_granted(granted: &Entry) -> String {
         (LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{for_guest}"),
         (origin, _) if origin.is_manual() => match because {
             Some(guest) => format!("guest {guest} is in use; {host} stays on until {until}"),
-            None => format!(
-                "{host} gets back the time that it got when it was switched on, until {until}"
-            ),
+            None => format!("{host} stays on until {until}, as it would have after it came on"),
         },
         (_, _) => {
             let because = prefixed(": ", because.as_ref());
@@ -90,7 +89,7 @@ pub(super) fn lease_ended(
             format!("the request by {by} for guest {guest} on {host} ended: {why}")
         }
         None if by == BY_HAND => {
-            format!("the time that {host} got when it was switched on has ended: {why}")
+            format!("the automatic request for {host} ended: {why}")
         }
         None => format!("the request by {by} for {host} ended: {why}"),
     }
@@ -108,7 +107,11 @@ pub(super) fn lease_booked(host: &HostName, lease: &Lease) -> String {
 }
 
 pub(super) fn booking_ended(host: &HostName, by: &str, from: Timestamp, why: &str) -> String {
-    format!("the booking of {by} for {host} from {from:.0} is over: {why}")
+    if why == BOOKING_BEGINS {
+        format!("the booking by {by} for {host} begins")
+    } else {
+        format!("the booking by {by} for {host} from {from:.0} ended: {why}")
+    }
 }
 
 pub(super) fn request_moved(

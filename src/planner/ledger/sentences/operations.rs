@@ -11,6 +11,8 @@ pub(super) fn begun(purpose: &Move, because: &str) -> String {
 pub(super) fn blocked(code: &BlockCode, sentence: &str, for_seconds: Option<u64>) -> String {
     if code.is_limit() {
         format!("a limit of this cluster: {sentence}")
+    } else if code.is_missed_backup() {
+        format!("a backup will be missed: {sentence}")
     } else if let Some(seconds) = for_seconds {
         format!("blocked for {} h: {sentence}", seconds / 3600)
     } else {
@@ -18,8 +20,9 @@ pub(super) fn blocked(code: &BlockCode, sentence: &str, for_seconds: Option<u64>
     }
 }
 
-pub(super) fn block_lifted(sentence: &str) -> String {
-    format!("no longer blocked: {sentence}")
+pub(super) fn block_lifted(code: &BlockCode, sentence: &str) -> String {
+    let label = if code.is_missed_backup() { "no longer applies" } else { "no longer blocked" };
+    format!("{label}: {sentence}")
 }
 
 pub(super) fn refused(request: &Request, sentence: &str) -> String {
