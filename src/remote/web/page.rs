@@ -89,7 +89,12 @@ impl<'a> PageContext<'a> {
                     code { "page: { password: … }" } " in spot.yaml and reload spot."
                 }
             } @else if self.session.is_none() {
-                p.visitor { a href="/login" { "Log in" } " to turn hosts on and off." }
+                p.visitor {
+                    a href="/login" { "Log in" } " to turn hosts on and off."
+                    @if self.web.state.demo_start.get().is_some() {
+                        " Outside this demo, spot shows nothing without a login, unless you allow that."
+                    }
+                }
             }
         }
     }

@@ -167,6 +167,7 @@ fn the_web_ui_of_the_demo_gets_a_past_week_with_savings() {
     let mut demo = Running::start(&mut demo);
 
     let line = demo.says("The page is at ");
+    assert!(line.contains("it can be read without a login"), "{line}");
     let url = line.split(' ').find(|word| word.starts_with("http://")).expect("an address");
     let json = |args: &[&str]| -> Value {
         let mut command = spot();

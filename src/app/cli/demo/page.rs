@@ -151,8 +151,9 @@ pub async fn open<S: Backend>(
 
     let place = web::url_of(listener.local_addr()?);
     output::remark(&format!(
-        "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons). Its \
-         clock runs up to {QUIET_SPEED} times as fast as yours. Ctrl-C ends the demo."
+        "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons). \
+         Unlike a real installation, it can be read without a login. Its clock runs up to \
+         {QUIET_SPEED} times as fast as yours. Ctrl-C ends the demo."
     ));
     let program = super::program();
     output::remark(&format!(
