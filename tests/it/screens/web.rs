@@ -355,6 +355,15 @@ fn the_hours_of_a_host_and_the_week() {
 }
 
 #[test]
+fn a_holiday_names_the_host_that_stays_on_for_the_quorum() {
+    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 16:30\nends: Mon 22:00"));
+    scene.at("Mon 19:00", "anna books a holiday, and each host has one vote");
+    scene.spot("down --all --from Fri --for 14d");
+    section(&mut scene, "/week", "bookings");
+    scene.matches("web-holiday-with-voter");
+}
+
+#[test]
 fn week_shows_a_key_of_the_policy_as_code() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 09:00\nends: Mon 12:00

@@ -203,6 +203,27 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
 }
 
 #[test]
+fn the_saved_money_is_that_of_the_months_if_they_reach_back_far_enough() {
+    let overview = |months: &[&str]| {
+        let sums = months.iter().map(|month| {
+            json!({ "month": month, "host": null, "seconds": 1, "kwh": 1.0, "money": 0.3,
+                "estimated": true, "saved_kwh": 2.5, "saved_money": 0.79 })
+        });
+        let mut published = blank();
+        published.status.energy.months = serde_json::from_value(sums.collect()).unwrap();
+        published.status.savings = serde_json::from_value(json!({
+            "since": "2026-10-16T10:00:00Z", "currency": "EUR", "day": {}, "week": {},
+            "total": { "asleep_seconds": 360_000, "kwh": 5.0, "money": 1.6 }
+        }))
+        .unwrap();
+        read(&drawn(published, ClusterHistory::default()))
+    };
+
+    says(&overview(&["2026-11", "2026-10"]), &["Saved since 16 Oct (1.58 EUR)"]);
+    says(&overview(&["2026-11"]), &["Saved since 16 Oct (1.60 EUR)"]);
+}
+
+#[test]
 fn the_time_off_is_split_at_local_midnight_and_energy_needs_watts() {
     let overview = |watts: Option<Watts>| {
         let mut published = blank();
