@@ -10,6 +10,7 @@ use super::file::CardSetting;
 use super::guests::HaRequested;
 use super::hardware::QuorumChange;
 use super::load::SetLoad;
+use super::played::PlayedReplication;
 use super::power::Phase;
 use super::script::{BulkSelection, DeviceState, Event, Load, Subject};
 use super::task::{BulkAction, Caller, InjectedFailure, TaskAction};
@@ -93,7 +94,9 @@ impl World {
             Event::ResumeFails(guest) => self.damage_saved_state(*guest),
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
-                self.played.replications.insert(*guest, (self.now, lasting.0));
+                let previous = self.played.replications.get(guest).map(|run| run.began);
+                let run = PlayedReplication { began: self.now, takes: lasting.0, previous };
+                self.played.replications.insert(*guest, run);
                 self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));
                 self.queue_after(lasting.0, QueuedEvent::Replicated(*guest));
             }

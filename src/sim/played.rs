@@ -92,8 +92,16 @@ pub(crate) struct Played {
     pub hosts: BTreeMap<HostName, Track<u64>>,
     /// The guests that were there at the start, and whether each had run until then.
     pub ran_before: BTreeMap<Vmid, bool>,
-    /// When the script last began a replication of each guest, and how long that takes.
-    pub replications: BTreeMap<Vmid, (Timestamp, Duration)>,
+    /// The last replication that the script began for each guest.
+    pub replications: BTreeMap<Vmid, PlayedReplication>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PlayedReplication {
+    pub began: Timestamp,
+    pub takes: Duration,
+    /// When the one before it began. Frequent runs stand for a job with such a schedule.
+    pub previous: Option<Timestamp>,
 }
 
 impl World {

@@ -49,8 +49,9 @@ pub struct Tally {
     /// Runs of backup jobs on one host that began, and those that did not find their storage.
     pub backups: u32,
     pub backups_failed: u32,
-    /// Backup tasks that ended with any error, also on a host without guests to back up.
-    pub backup_tasks_failed: u32,
+    /// Backup tasks that failed at once, also on a host without guests, and guests that a task could
+    /// not back up. A deleted guest that a job still lists does not count.
+    pub backup_errors: u32,
     pub awake: BTreeMap<HostName, Duration>,
     /// How long a running part of the cluster was without the quorum that it had before.
     pub without_quorum: Duration,

@@ -94,11 +94,11 @@ pub fn unexpected_warnings(story: &Story, recording: &Recording) -> Vec<String> 
 
 /// The complaint about a story without faults in which a backup has failed and nobody was warned.
 pub fn unreported_backup_failure(story: &Story, recording: &Recording) -> Option<String> {
-    let failed = recording.tally.backup_tasks_failed;
+    let failed = recording.tally.backup_errors;
     let was_warned =
         recording.warnings.iter().any(|(_, alert)| alert.key.topic.code().starts_with("backup_"));
     (failed > 0 && !was_warned && !injects_faults(story)).then(|| {
-        format!("{failed} backup tasks have failed, and spot sent no warning about a backup")
+        format!("{failed} backups have failed, and spot sent no warning about a backup")
     })
 }
 

@@ -80,16 +80,20 @@ fn state(world: &World, job: ReplicationJob<'_>) -> Value {
     let now = world.now().as_second();
     let played = world.played.replications.get(&guest.vmid);
     let (last_run, duration) = played
-        .map(|(began, takes)| (began.as_second(), takes.as_secs_f64()))
+        .map(|run| (run.began.as_second(), run.takes.as_secs_f64()))
         .filter(|(began, takes)| now < began + *takes as i64 + RUNS_EVERY_SECONDS)
         .unwrap_or((now - LAST_RUN_SECONDS_AGO, 2.5));
+    let every = played
+        .and_then(|run| Some(run.began.as_second() - run.previous?.as_second()))
+        .filter(|gap| now <= last_run + gap)
+        .map_or(RUNS_EVERY_SECONDS, |gap| gap.min(RUNS_EVERY_SECONDS));
     let has_synced = guest.replicated_to.contains(target);
 
     let mut state = configuration(world, job);
     state["vmtype"] = json!(if guest.kind == GuestKind::Vm { "qemu" } else { "lxc" });
     state["last_sync"] = json!(if has_synced { last_run } else { 0 });
     state["last_try"] = json!(last_run);
-    state["next_sync"] = json!(last_run + RUNS_EVERY_SECONDS);
+    state["next_sync"] = json!(last_run + every);
     state["fail_count"] = json!(0);
     if has_synced {
         state["duration"] = json!(duration);

@@ -25,7 +25,6 @@ impl World {
         }
         let Some(next) = left.next() else {
             let has_failed = self.tasks[&id].has_backup_errors;
-            self.tally.backup_tasks_failed += u32::from(has_failed);
             return self.end_task(id, if has_failed { "job errors" } else { EXIT_OK });
         };
 
@@ -47,6 +46,7 @@ impl World {
         self.add_to_task_log(id, format!("INFO: Starting Backup of VM {next}"));
         if let Err(why) = &takes {
             self.add_to_task_log(id, format!("ERROR: Backup of VM {next} failed - {why}"));
+            self.tally.backup_errors += u32::from(self.guests.contains_key(&next));
         }
 
         let task = self.tasks.get_mut(&id).expect("it runs");
@@ -94,7 +94,7 @@ impl World {
     /// A backup that fails before it begins.
     pub(crate) fn backup_fails(&mut self, host: &HostName, why: &str) {
         let id = self.begin_task(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
-        self.tally.backup_tasks_failed += 1;
+        self.tally.backup_errors += 1;
         self.log_event(host.as_str(), format!("a backup failed: {why}"));
         self.queue_task_step(id, SHORT, Step::Fail(why.to_owned()));
     }
