@@ -644,6 +644,14 @@ fn is_left_over(ctx: &PlanContext<'_>, collected: &StageOutput, operation: &Oper
 
 /// The sentence of the first block that stands against a move, or else that it is not needed.
 fn why_dropped(ctx: &PlanContext<'_>, collected: &StageOutput, purpose: &Move) -> String {
+    // The blocks of such a host are about its power-off, and did not end its wake.
+    if let Move::Wake(host) = purpose
+        && ctx.seen.is_member(host)
+        && !ctx.wanted(host)
+    {
+        return format!("{host} has come up, but is not needed any more");
+    }
+
     // Any block on a host that should sleep explains why its drain ends.
     let is_drain_for_sleep = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
     collected

@@ -216,6 +216,11 @@ const CASES: &[Case] = &[
         says: &["tank is not active on host2, because host3 is not on", "spot why host3"],
         never_says: &["start guest 121 yourself"],
     },
+    Case {
+        story: "the-window-closes-while-spot-is-stopped-during-a-wake",
+        says: &["cancelled: host2 has come up, but is not needed any more"],
+        never_says: &["cancelled: host2 stays on"],
+    },
 ];
 
 pub fn trials() -> Vec<Trial> {
