@@ -58,3 +58,17 @@ events: [{ at: Mon 18:00, drain: host2, by: anna }, { at: Mon 18:10, cut: host2 
     overview(&mut scene);
     scene.matches("drained-and-unplugged");
 }
+
+#[test]
+fn an_undrain_during_the_shutdown_does_not_blame_spot_for_stopped_guests() {
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
+hosts: [{ name: host2, shutdown_seconds: 300 }]
+events:
+  - { at: Mon 18:00, drain: host2, by: anna }
+  - { at: Mon 18:31, down: host2, by: anna }",
+    );
+    scene.at("Mon 18:33", "anna has drained host2, and it is shutting down");
+    confirmation(&mut scene, "/ask/undrain/host2");
+    scene.matches("undrain-during-shutdown");
+}
