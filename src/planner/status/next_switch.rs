@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, StateCode, Text};
+use spot_messages::{ReasonCode, StateCode};
 
 use super::hosts::HostView;
 use super::week::{DAYS, HostHours, Outlook, WeekPeriod, is_paused, time_words};
@@ -77,7 +77,7 @@ impl Outlook<'_> {
             host.next_reason =
                 next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));
             host.stays_on_for = stays_on_for(host, &hours);
-            name_wake_in_pause(host, &hours, now);
+            name_wake_for_others(host, &hours, now);
         }
     }
 }
@@ -93,29 +93,22 @@ impl ReasonView {
     }
 }
 
-/// Adds to each pause of a host that is off when a wake will interrupt it, and for what.
-fn name_wake_in_pause(host: &mut HostView, hours: &HostHours, now: Timestamp) {
+/// Adds to each pause of a host that is off when the need of another host will interrupt it.
+fn name_wake_for_others(host: &mut HostView, hours: &HostHours, now: Timestamp) {
     // A host that is booting may show at any moment that it needs this one.
     let present_need = hours
         .periods
         .iter()
         .find(|period| period.kind == OnKind::Guests && (period.from..period.until).contains(&now));
     let Some(wake) = present_need.or_else(|| hours.wake_after(now)) else { return };
-    if host.state != StateCode::Off {
+    if host.state != StateCode::Off || wake.kind != OnKind::Guests {
         return;
     }
 
     let time = time_words(wake.from, !wake.open);
-    let exception = match wake.kind {
-        OnKind::Guests | OnKind::Vote => format!(", but {} from {time}", wake.sentence),
-        OnKind::Schedule if !wake.open => format!(", except for {} at {time}", wake.sentence),
-        // The pause names a booking itself.
-        _ => return,
-    };
     for pause in host.reasons.iter_mut().filter(|reason| reason.keeps_off()) {
-        let is_named = Text::from(pause.sentence.as_str()).names_time(wake.from);
-        if pause.until.is_some_and(|end| wake.from < end) && !is_named {
-            pause.sentence += &exception;
+        if pause.until.is_some_and(|end| wake.from < end) {
+            pause.sentence += &format!(", but {} from {time}", wake.sentence);
         }
     }
 }

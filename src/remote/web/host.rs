@@ -4,13 +4,13 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::{BlockCode, ReasonCode, Text, text, with_capital};
+use spot_messages::{BlockCode, Text, text, with_capital};
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, ReasonView, StateCode, Usage,
-    WhyView, WindowView, escaped,
+    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Usage, WhyView,
+    WindowView, escaped,
 };
 use spot_service::HistorySearch;
 
@@ -128,8 +128,6 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         .take(OPERATIONS)
         .collect();
     let staying = ctx.status().staying_guests(host);
-    let is_true_beside_guests =
-        |reason: &&ReasonView| reason.code != ReasonCode::Nothing || staying.is_empty();
     let next = ctx
         .published
         .hours_after_use(host)
@@ -143,7 +141,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (listed(&faults))
         @if let Some(next) = next { p { strong { (next) } } }
         div.why {
-            @for reason in host.relevant_reasons().filter(is_true_beside_guests) { p { (card::reason(ctx, host, reason)) } }
+            @for reason in host.relevant_reasons() { p { (card::reason(ctx, host, reason)) } }
             @if let Some(down) = ctx.published.down_after_requests(host) {
                 p {
                     "After that it is kept off"
