@@ -60,15 +60,14 @@ events: [{ at: Mon 18:00, drain: host2, by: anna }, { at: Mon 18:10, cut: host2 
 }
 
 #[test]
-fn an_undrain_during_the_shutdown_does_not_blame_spot_for_stopped_guests() {
+fn the_undrain_of_a_host_that_is_off_calls_no_guest_blocked() {
     let mut scene = Scene::start(
         "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
-hosts: [{ name: host2, shutdown_seconds: 300 }]
 events:
   - { at: Mon 18:00, drain: host2, by: anna }
   - { at: Mon 18:31, down: host2, by: anna }",
     );
-    scene.at("Mon 18:33", "anna has drained host2, and it is shutting down");
+    scene.at("Mon 18:33", "anna has drained host2, and turned it off");
     confirmation(&mut scene, "/ask/undrain/host2");
-    scene.matches("undrain-during-shutdown");
+    scene.matches("undrain-of-host-that-is-off");
 }

@@ -221,6 +221,11 @@ const CASES: &[Case] = &[
         says: &["cancelled: host2 has come up, but is not needed any more"],
         never_says: &["cancelled: host2 stays on"],
     },
+    Case {
+        story: "an-undrain-during-the-shutdown-brings-the-guests-back",
+        says: &["host2 is needed, but it is shutting down"],
+        never_says: &["spot has not tried to start it"],
+    },
 ];
 
 pub fn trials() -> Vec<Trial> {

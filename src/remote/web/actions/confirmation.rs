@@ -4,7 +4,8 @@ use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, list};
 use spot_planner::status::{
-    BlockView, CommandPreview, DoorView, GuestPreview, ModeCode, MoveView, ServiceTrouble, escaped,
+    BlockView, CommandPreview, DoorView, GuestPreview, ModeCode, MoveView, ServiceTrouble,
+    StateCode, escaped,
 };
 use spot_service::CommandReply;
 
@@ -221,6 +222,7 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     // What is blocked or planned now says nothing about a later time.
     let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
     let is_drain = matches!(action, Action::Host(HostAction::Drain, _));
+    let is_undrain = matches!(action, Action::Host(HostAction::Undrain | HostAction::Release, host) if host.draining);
     let is_explained = |block: &BlockView| {
         let mut guests = effects.iter().flat_map(|effect| &effect.guests);
         guests.any(|guest| guest.explains_wait(&block.code, block.guest))
@@ -229,6 +231,12 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         _ if is_explained(block) => false,
         // Missing votes do not hold up a drain. Its sentences warn of what they mean for a reboot.
         _ if is_drain && block.code == BlockCode::VotesShort => false,
+        // The guests of a drained host are overdue only because of the drain that ends now.
+        (_, Some(host))
+            if is_undrain && host.state != StateCode::On && block.code == BlockCode::GuestWaits =>
+        {
+            false
+        }
         (None, _) => !block.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // That the host stays on afterwards does not hold up the guest.
