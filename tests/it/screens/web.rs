@@ -171,7 +171,12 @@ guests: [{ vmid: 150, kind: vm, name: lab, host: host1, state: stopped }]",
 
 #[test]
 fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
-    let mut scene = Scene::start("home: demo\nbegins: Mon 16:30\nends: Mon 22:00");
+    let mut scene = Scene::start(
+        "home: demo\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - { at: Mon 19:06, lock_guest: { guest: 202, lock: snapshot } }
+  - { at: Mon 19:10, unlock_guest: 202 }",
+    );
     scene.at("Mon 19:00", "anna starts a guest");
     scene.spot("up --guest 301 --no-wait");
     scene.at("Mon 19:05", "she stops it again, and `min_on` keeps its host on");
@@ -182,13 +187,12 @@ fn the_headline_names_blocked_hosts_but_no_wait_that_ends_by_itself() {
     assert!(!load(&mut scene, "/").contains("blocked for"));
 
     scene.spot("drain host2 --no-wait");
+    scene.at("Mon 19:09", "a locked guest holds up the drain");
+    let page = load(&mut scene, "/");
+    assert!(page.contains(r#"1 action is blocked for <a href="/host/host2">host2</a>."#), "{page}");
+
     scene.at("Mon 19:30", "a guest is stopped until the end of the drain");
     assert!(!load(&mut scene, "/").contains("blocked for"));
-
-    scene.spot("drain host1 --no-wait");
-    scene.at("Mon 19:35", "its pinned guests do not leave");
-    let page = load(&mut scene, "/");
-    assert!(page.contains(r#" blocked for <a href="/host/host1">host1</a>."#), "{page}");
 }
 
 #[test]
