@@ -159,12 +159,12 @@ const CASES: &[Case] = &[
     },
     Case {
         story: "somebody-types-in-an-idle-desktop",
-        says: &["(remark) host3 will be powered off at"],
+        says: &["(warning) host3 will be powered off at"],
         never_says: &[],
     },
     Case {
         story: "started-for-the-evening-in-the-window",
-        says: &["(remark) host3 will be powered off at"],
+        says: &["(warning) host3 will be powered off at"],
         never_says: &[],
     },
     Case {

@@ -28,3 +28,4 @@ expect:
   - { at: "Fri 20:45", off: [host3] }
   - { at: "Sat 14:15", running: [160], stopped: [161] }
   - { at: "Sun 14:15", running: [161], stopped: [160] }
+  - { warned: [goes_off], of: [host3] }

@@ -27,3 +27,4 @@ expect:
   - { from: "Tue 23:10", until: "Wed 03:00", running: { 411: host2 } }
   - { from: "Wed 04:00", until: "Wed 16:45", off: [host2] }
   - { at: "Wed 17:10", running: { 411: host2 } }
+  - { warned: [goes_off], of: [host2] }

@@ -24,3 +24,4 @@ expect:
   - { from: "Mon 20:01", until: "Tue 15:00", running: [201] }
   - { at: "Tue 22:00", off: [host2, host3], stopped: [201] }
   - { warned: [goes_off], of: [host2] }
+  - { warned: [goes_off], of: [host3] }
