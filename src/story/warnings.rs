@@ -97,9 +97,8 @@ pub fn unreported_backup_failure(story: &Story, recording: &Recording) -> Option
     let failed = recording.tally.backup_errors;
     let was_warned =
         recording.warnings.iter().any(|(_, alert)| alert.key.topic.code().starts_with("backup_"));
-    (failed > 0 && !was_warned && !injects_faults(story)).then(|| {
-        format!("{failed} backups have failed, and spot sent no warning about a backup")
-    })
+    (failed > 0 && !was_warned && !injects_faults(story))
+        .then(|| format!("{failed} backups have failed, and spot sent no warning about a backup"))
 }
 
 /// The uses of `told` that cannot fail, because the notice at the first start names their host.

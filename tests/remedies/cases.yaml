@@ -350,6 +350,12 @@ cases:
     story:
       begins: Mon 07:40
       events: [{ at: Mon 07:57, login: host2 }]
+  blocked task_running/traffic:
+    at: Mon 08:05
+    then: *off
+    story:
+      begins: Mon 07:40
+      events: [{ at: Mon 07:41, load: { host: host2, network: 2 MB/s } }]
   blocked zfs_scan:
     at: Mon 08:05
     then: *off

@@ -62,6 +62,7 @@ fn count_reads() -> Result<(), Failed> {
     block_on_local(record_beside(&story, &reads));
 
     let found = reads.0.take();
-    let expected = BTreeMap::from([("200".to_owned(), 3), ("host2".to_owned(), 1)]);
+    // On PVE 8 each of the three readings takes two requests, because the month is too coarse.
+    let expected = BTreeMap::from([("200".to_owned(), 6), ("host2".to_owned(), 1)]);
     if found == expected { Ok(()) } else { Err(format!("it has read {found:?}").into()) }
 }

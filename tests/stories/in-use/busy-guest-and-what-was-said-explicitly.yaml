@@ -13,7 +13,7 @@ policy:
 begins: Mon 08:50
 events:
   - { at: "Mon 09:00", up: 160, for: 1h }
-  - { at: "Mon 09:05", load: { guest: 160, cpu: 70% } }
+  - { at: "Mon 09:05", load: { guest: 160, cpu: 95% } }
   - { at: "Mon 12:00", down: host3 }
   - { at: "Mon 13:00", knock: 160 }
 ends: Tue 13:30
