@@ -22,7 +22,7 @@ use crate::facts::priority::pause::pause_against;
 use crate::facts::storages::boot_order::is_started_by_boot;
 use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
-use crate::facts::{Guest, blocked};
+use crate::facts::{Guest, GuestPhase, blocked};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::{
@@ -176,7 +176,9 @@ pub fn will_use_storages(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         ctx.reasons(&guest.host).iter().any(Reason::for_backups)
             && jobs_of(ctx, guest).next().is_some()
     };
-    guest.phase.may_be_up()
+    // A host that has just joined the cluster has not reported its stopped guests yet.
+    (guest.phase.may_be_up() && guest.phase != GuestPhase::Unreported)
+        || start::is_due_with_host(ctx, guest)
         || guest.has_schedule()
         || ctx.needs.to_start.contains(&guest.vmid)
         || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
