@@ -157,7 +157,9 @@ impl InactiveStorages {
                 self.worked_until_sleep.entry(host.clone()).or_default().insert(name.clone());
             }
 
-            let has_worked = is_reliable(seen, ledger, listed)
+            let has_worked = self.worked_until_sleep.contains_key(host)
+                && is_reliable(seen, ledger, listed)
+                && !ledger.has_begun_power_off(host)
                 && self.worked_until_sleep.get_mut(host).is_some_and(|names| names.remove(name));
             let interruption =
                 self.interruptions.get_mut(name).and_then(|hosts| hosts.get_mut(host));

@@ -14,7 +14,7 @@ const CASES: &[Case] = &[
     Case {
         story: "an-unknown-server-under-a-vm-is-brought-back",
         says: &[
-            "and guest 210. One of them may be",
+            "guest 210 and guest 211. One of them may be",
             "→ run `spot up host2` now, because guest 110",
         ],
         never_says: &[],

@@ -5,6 +5,7 @@ hosts: [{ name: host1, votes: 3 }, { name: host3, state: off }]
 storages: [{ name: tank, kind: nfs, shared: true, served_by_guest: 210, mac_unseen: true }]
 guests:
   - { vmid: 210, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-lvm }] }
+  - { vmid: 211, kind: ct, name: notes, host: host2, disks: [{ storage: local-lvm }] }
   - { vmid: 110, kind: vm, name: photos, host: host1, disks: [{ storage: tank }] }
 policy:
   timezone: Europe/Berlin
