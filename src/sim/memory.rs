@@ -285,7 +285,7 @@ impl Waker for MemoryWaker {
         let interface = targets.iter().find_map(|target| target.interface.clone());
         Ok(SentPackets {
             count: sent,
-            interfaces: vec![interface.unwrap_or_else(|| "memory".into())],
+            interfaces: vec![interface.unwrap_or_else(|| "vmbr0".into())],
         })
     }
 }

@@ -259,7 +259,7 @@ fn a_relay_sends_pves_wake_packet_as_a_second_path() {
         else {
             panic!("it is sent")
         };
-        assert_eq!((packets, via.as_slice()), (2, &["memory".into(), "host2 as relay".into()][..]));
+        assert_eq!((packets, via.as_slice()), (2, &["vmbr0".into(), "host2 as relay".into()][..]));
         assert_eq!(failures, Vec::<String>::new());
 
         home.until(|seen| member(seen, "host3") == Some(true)).await;
