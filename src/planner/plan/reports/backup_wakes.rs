@@ -24,6 +24,8 @@ use crate::reasons::{Reason, ReasonSource};
 
 /// The load of a backup makes its guests look busy for a while. A longer wait is real use.
 const WAIT_IS_USE_AFTER: Duration = Duration::from_hours(1);
+/// A shorter login may be PVE's own SSH session for a replication.
+const LOGIN_IS_USE_AFTER: Duration = Duration::from_mins(15);
 
 /// One reason why a run of a job is missed while a host is off.
 pub(super) enum BackupNeed<'a> {
@@ -195,6 +197,6 @@ fn is_in_use(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> boo
             || ctx.reasons(host).iter().any(is_use)
             || blocked.iter().any(is_kept_on)
             || record.hold.is_some()
-            || record.login_since.is_some()
+            || record.login_since.is_some_and(|since| since + LOGIN_IS_USE_AFTER <= ctx.now)
             || ctx.seen.is_dry_run)
 }
