@@ -45,4 +45,4 @@ expect:
   off:
   - host3
   - host2
-  - { warned: [goes_off], of: [host3] }
+- { warned: [goes_off], of: [host3] }
