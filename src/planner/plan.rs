@@ -15,7 +15,6 @@ pub(crate) mod outlook;
 pub mod placement;
 mod recent_objections;
 pub mod reports;
-mod servers;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -28,7 +27,7 @@ pub use constraints::needs::{fault_of_needs, names_a_host};
 use constraints::{copies, harm, rights, target};
 use context::PlanDraft;
 pub use context::{PlanContext, PlannedMove, StageOutput};
-use guests::{needs, pacing, place, preempt, timed};
+use guests::{needs, pacing, place, preempt, servers, timed};
 pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};

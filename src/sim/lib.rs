@@ -116,6 +116,7 @@ mod played;
 pub mod power;
 pub mod qemu;
 pub mod random_faults;
+mod reported_load;
 pub mod rhythm;
 pub mod rights;
 pub mod script;

@@ -23,15 +23,24 @@ const UNFORESEEABLE_FOR: Duration = Duration::from_secs(30);
 
 /// Which storages of a guest are meant.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Storages {
+enum Storages {
     OfDisks,
     /// Also those of its CD-ROM images and cloud-init snippets.
     ForStart,
 }
 
 impl World {
-    /// PVE's error if one of these storages of a guest lacks its server.
-    pub(crate) fn offline_storage(&self, guest: &Guest, which: Storages) -> Option<String> {
+    /// PVE's error if a disk of a guest lacks its server.
+    pub(crate) fn offline_disk(&self, guest: &Guest) -> Option<String> {
+        self.offline_storage(guest, Storages::OfDisks)
+    }
+
+    /// The same for all that its start needs.
+    pub(crate) fn offline_for_start(&self, guest: &Guest) -> Option<String> {
+        self.offline_storage(guest, Storages::ForStart)
+    }
+
+    fn offline_storage(&self, guest: &Guest, which: Storages) -> Option<String> {
         let files = guest
             .config
             .iter()

@@ -8,10 +8,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 
-use super::guests::GuestRunState;
 use super::load::Draw;
 use super::rhythm::Cycle;
-use super::world::World;
 
 /// PVE's history bridges a gap of this many seconds between two reports.
 const HEARTBEAT: i64 = 120;
@@ -36,7 +34,7 @@ impl<T> Default for Track<T> {
 
 impl<T: PartialEq> Track<T> {
     /// Adds a report, whose state lasts until the next one.
-    fn note(&mut self, now: i64, state: T) {
+    pub fn note(&mut self, now: i64, state: T) {
         if let Some(last) = self.0.last_mut().filter(|last| now - last.until <= HEARTBEAT) {
             last.until = now;
             if last.state == state {
@@ -102,40 +100,4 @@ pub(crate) struct PlayedReplication {
     pub takes: Duration,
     /// When the one before it began. Frequent runs stand for a job with such a schedule.
     pub previous: Option<Timestamp>,
-}
-
-impl World {
-    /// Adds the report of a host to the history.
-    pub(crate) fn record_report(&mut self, name: &HostName, now: Timestamp) {
-        let now = now.as_second();
-        let host = &self.hosts[name];
-
-        for guest in self.guests.values().filter(|guest| guest.host == *name) {
-            let running = |steady, bursts| Some(RunningLoad { host: host.number, steady, bursts });
-            let load = match guest.run {
-                GuestRunState::Stopped => None,
-                GuestRunState::Suspended | GuestRunState::Prelaunch => {
-                    running(Draw::default(), None)
-                }
-                GuestRunState::Running | GuestRunState::Paused => running(
-                    guest.load.steady(),
-                    guest.rhythm.bursts.map(|cycle| (cycle, guest.load.between_bursts())),
-                ),
-            };
-            self.played.guests.entry(guest.vmid).or_default().note(now, load);
-        }
-
-        let copied = if self.copies_guests(name) { self.link_bytes_per_second } else { 0 };
-        let sent = host.network_rate + copied;
-        self.played.hosts.entry(name.clone()).or_default().note(now, sent);
-    }
-
-    /// Whether a backup, a migration or a replication sends data from this host.
-    fn copies_guests(&self, host: &HostName) -> bool {
-        let is_there = |vmid| self.guests.get(vmid).is_some_and(|guest| guest.host == *host);
-        self.replicating.keys().any(is_there)
-            || self
-                .running_tasks(host)
-                .any(|task| ["vzdump", "qmigrate", "vzmigrate"].contains(&task.kind.as_str()))
-    }
 }

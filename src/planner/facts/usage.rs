@@ -5,5 +5,6 @@ pub mod idle_level;
 pub(crate) mod idle_watch;
 pub mod load;
 pub mod peaks;
+pub mod settings;
 pub mod thresholds;
 pub mod waits;

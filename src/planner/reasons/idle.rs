@@ -17,9 +17,10 @@ use crate::facts::leases::{active, ended};
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
 use crate::facts::usage::activity::{
-    BUSY_STARTING_FOR, idle_rule, load_record, may_hide_a_use, measured_from, quiet_for,
+    BUSY_STARTING_FOR, load_record, may_hide_a_use, measured_from,
 };
 use crate::facts::usage::load::{self, UseState};
+use crate::facts::usage::settings::{idle_rule, quiet_for};
 use crate::ledger::{Entry, Lease, PausedBy};
 
 /// The use of a host and its guests together, since the host became ready.

@@ -7,7 +7,6 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::{Caller, EXIT_OK, SHORT, Step, TaskAction, TaskId};
 use crate::guests::GuestRunState;
 use crate::interruptions::BackupMode;
-use crate::needs::Storages;
 use crate::world::World;
 
 impl World {
@@ -68,8 +67,9 @@ impl World {
 
         let is_started = guest.kind == GuestKind::Vm
             && (guest.run == GuestRunState::Stopped || mode == BackupMode::Stop);
-        let needed = if is_started { Storages::ForStart } else { Storages::OfDisks };
-        self.offline_storage(guest, needed).map_or(Ok(()), Err)
+        let error =
+            if is_started { self.offline_for_start(guest) } else { self.offline_disk(guest) };
+        error.map_or(Ok(()), Err)
     }
 
     /// Backs up several guests of one host, one at a time.

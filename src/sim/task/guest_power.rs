@@ -6,7 +6,6 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::{SHORT, STARTS, Step, TaskId};
 use crate::guests::{Guest, GuestRunState};
-use crate::needs::Storages;
 use crate::world::World;
 
 /// LXC gives up the start of a container after this time, and then needs a moment to clean up.
@@ -41,7 +40,7 @@ impl World {
 
     /// PVE's error if a storage, a PCI device or a lock keeps a guest from starting right now.
     fn start_obstacle(&self, guest: &Guest) -> Option<String> {
-        if let Some(error) = self.offline_storage(guest, Storages::ForStart) {
+        if let Some(error) = self.offline_for_start(guest) {
             return Some(error);
         }
 

@@ -11,13 +11,14 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{
-    Answer, Cpu, GuestActivity, GuestKind, GuestLoad, HostName, LoadFigures, LoadGap, LoadRecord,
-    LoadSample, LoadStretch, Observation, Question, Tier, Vmid,
+    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadFigures, LoadGap, LoadRecord, LoadSample,
+    LoadStretch, Observation, Question, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, InUse, Policy, UseSettings};
 
 use super::idle_watch;
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, UseState};
+use super::settings::{idle_rule, plain_thresholds, quiet_for, thresholds, use_settings};
 use super::thresholds::Thresholds;
 use crate::facts::{Facts, Guest, GuestPhase};
 use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, StopCause};
@@ -25,8 +26,6 @@ use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, StopCause};
 /// A host or guest that has just come up is busy with its own start: that alone is neither use nor
 /// idleness.
 pub(crate) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
-/// Unless the policy says otherwise, a use is over when there has been none for this long.
-pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
 /// Within this time the service sees a burst of any use that is going on. It is the longest pause
 /// between two bursts, plus the time that it takes to measure a rate.
 pub const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
@@ -36,51 +35,6 @@ const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// Replications are not read in every turn. A list older than this is not trusted to show which of
 /// them run.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
-
-/// The settings under `in_use` that apply to a guest, unless its rule ignores its load.
-pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
-    static USUAL: UseSettings = UseSettings::USUAL;
-    guest.rule.map_or(Some(&USUAL), GuestRule::use_settings)
-}
-
-/// The `idle:` of a host that may sleep.
-pub(crate) fn idle_rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
-    let settings = facts.policy.host(host)?;
-    let idle = settings.idle?;
-    let applies = settings.tier != Tier::Low && !facts.seen.is_machine(host);
-    applies.then_some(idle)
-}
-
-/// How long a guest must be quiet until its use is over.
-pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
-    let own = use_settings(guest).and_then(|settings| settings.quiet_for);
-    own.or_else(|| Some(idle_rule(facts, &guest.host)?.lasts)).unwrap_or(USUAL_QUIET_FOR)
-}
-
-/// The thresholds from which a guest has load. There are none if only its signal counts.
-pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
-    thresholds_at(facts, guest, cores(guest), idle_watch::level(facts, guest))
-}
-
-/// The thresholds that a guest would have without an idle level.
-pub(super) fn plain_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
-    thresholds_at(facts, guest, cores(guest), GuestLoad::default())
-}
-
-/// The thresholds of a guest if it has so many processors and this idle `level`.
-pub(crate) fn thresholds_at(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    cores: u32,
-    level: GuestLoad,
-) -> Thresholds {
-    let Some(settings) = use_settings(guest) else { return Thresholds::default() };
-    Thresholds::of(settings, idle_rule(facts, &guest.host), cores, level)
-}
-
-fn cores(guest: Guest<'_>) -> u32 {
-    guest.cpu.map_or(1, |cpu| cpu.cores)
-}
 
 /// The load of a guest as far as it has been watched.
 pub fn load_record<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> Option<&'a LoadRecord> {

@@ -5,14 +5,12 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{
-    Answer, GuestLoad, HistorySummary, IdleWatch, LoadFigures, LoadSample, Question, Vmid,
-};
+use spot_model::{Answer, HistorySummary, IdleWatch, LoadFigures, LoadSample, Question, Vmid};
 
-use super::activity::{plain_thresholds, quiet_for, thresholds, use_settings};
 use super::idle_level::{self, WHOLE_DAY};
 use super::load;
 use super::peaks::{self, PeakSample};
+use super::settings::{plain_thresholds, quiet_for, thresholds, use_settings};
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, IdleLevel};
 
@@ -20,11 +18,6 @@ use crate::ledger::{Entry, IdleLevel};
 const READ_EVERY: Duration = Duration::from_hours(1);
 /// The history that was last read may lack this much: the time since then, and a step of PVE 8.
 const HISTORY_LAGS_BY: Duration = Duration::from_hours(4);
-
-/// The remembered idle level of a guest, or no load at all.
-pub(super) fn level(facts: &Facts<'_>, guest: Guest<'_>) -> GuestLoad {
-    facts.ledger.uses.idle_levels.get(&guest.vmid).map(IdleLevel::load).unwrap_or_default()
-}
 
 /// Whether load with these figures is no higher than the remembered peaks of a guest.
 pub(super) fn is_usual_peak(facts: &Facts<'_>, guest: Guest<'_>, figures: LoadFigures) -> bool {

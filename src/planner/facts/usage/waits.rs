@@ -11,8 +11,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::GuestKind;
 
-use super::activity::{spikes_count_from, use_settings, use_state};
+use super::activity::{spikes_count_from, use_state};
 use super::load::{SPIKES_DELAY_AT_MOST, UseState};
+use super::settings::use_settings;
 use crate::facts::guests::hook_scripts;
 use crate::facts::{Facts, Guest};
 

@@ -11,18 +11,17 @@ use spot_messages::coded;
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{HostName, Vmid};
 
+use super::due::is_due_to_start;
+use super::servers;
 use super::stopping::shutdown;
-use super::{preempt, start};
 use crate::facts::backups::backup_needs::{possible_servers, servers_for};
-use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::boot_order::is_started_by_boot;
 use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
-use crate::facts::{Guest, GuestPhase, blocked};
+use crate::facts::{Guest, blocked};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::{
@@ -34,8 +33,6 @@ use crate::plan::constraints::needs::{
 };
 use crate::plan::constraints::shutdown::yields;
 use crate::plan::context::{PlanContext, PlanDraft, PlannedMove, StageOutput};
-use crate::plan::servers;
-use crate::reasons::reason::wake_blocks;
 use crate::reasons::schedule::SERVERS_START_AHEAD;
 use crate::reasons::{Reason, ReasonSource, storage};
 
@@ -167,44 +164,6 @@ fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let is_due_to_stop =
         timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
     goes_with_host || is_due_to_stop
-}
-
-/// Whether a stopped guest that should run will use its storages: it is started, or its host is on
-/// for its backup. Many reasons of a host start only one guest, or none.
-pub fn will_use_storages(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let is_backed_up = || {
-        ctx.reasons(&guest.host).iter().any(Reason::for_backups)
-            && jobs_of(ctx, guest).next().is_some()
-    };
-    // A host that has just joined the cluster has not reported its stopped guests yet.
-    (guest.phase.may_be_up() && guest.phase != GuestPhase::Unreported)
-        || start::is_due_with_host(ctx, guest)
-        || guest.has_schedule()
-        || ctx.needs.to_start.contains(&guest.vmid)
-        || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
-        || is_due_to_start(ctx, guest)
-        || is_backed_up()
-}
-
-/// Whether a stopped guest is to be started, now or as soon as its host is ready.
-fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
-    let host = &user.host;
-    if is_batch_work(ctx, user) {
-        return preempt::pending_start(ctx, user).is_some();
-    }
-    let is_started_by_pve = ctx.wanted(host) && is_started_by_boot(ctx, user);
-    if ctx.open_to_guests(host) {
-        return is_started_by_pve
-            || start::pending_start(ctx, user)
-                .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
-    }
-
-    if ctx.left_alone(host) || ctx.drained_by_command(host) {
-        return false;
-    }
-    let comes_up =
-        ctx.seen.is_member(host) || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok();
-    comes_up && (start::is_due_with_host(ctx, user) || is_started_by_pve)
 }
 
 /// The guests that `user` needs, itself or through others, which do not run and may be started.

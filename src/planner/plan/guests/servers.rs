@@ -1,7 +1,7 @@
 //! The stage that keeps the servers of storages on for the hosts that are to be on.
 
+use super::due::will_use_storages;
 use crate::plan::context::PlanDraft;
-use crate::plan::guests::needs::will_use_storages;
 use crate::reasons::storage;
 
 /// Gives each storage server the reasons that follow from those that its users have so far, through

@@ -18,9 +18,10 @@ use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle}
 use crate::facts::hosts::wake_card::is_expected_to_wake;
 use crate::facts::priority::outage;
 use crate::facts::usage::activity::{
-    Unwatched, burst_watch, load_record, quiet_for, spikes_count_from, use_settings, use_state,
+    Unwatched, burst_watch, load_record, spikes_count_from, use_state,
 };
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
+use crate::facts::usage::settings::{quiet_for, use_settings};
 use crate::facts::usage::waits::{self, SleepWatch};
 use crate::facts::windows::timed;
 use crate::facts::{Blocked, Blocker, Guest, GuestPhase, blocked};

@@ -12,7 +12,8 @@ use spot_policy::{EvidencePolicy, Policy};
 use crate::facts::guests::pve_settings::startup_changes;
 use crate::facts::input::identity::{guest_named, name_of};
 use crate::facts::storages::served::awaits_hook;
-use crate::facts::usage::activity::{use_matters, use_settings};
+use crate::facts::usage::activity::use_matters;
+use crate::facts::usage::settings::use_settings;
 use crate::facts::{Blocked, Facts, Guest, blocked};
 use crate::plan::context::PlanContext;
 

@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::{LoadFigures, LoadSample, Vmid};
 
-use crate::facts::usage::activity::{load_record, thresholds, use_state};
+use crate::facts::usage::activity::{load_record, use_state};
 use crate::facts::usage::load::UseState;
+use crate::facts::usage::settings::thresholds;
 use crate::facts::usage::waits;
 use crate::plan::context::PlanContext;
 

@@ -12,7 +12,7 @@ use spot_model::{Answer, GuestLoad, Question, Vmid};
 
 use super::guest_use::rate_in_words;
 use crate::facts::guests::own_rule::place_of_rule;
-use crate::facts::usage::activity::{thresholds, thresholds_at, use_settings};
+use crate::facts::usage::settings::{thresholds, thresholds_at, use_settings};
 use crate::facts::usage::thresholds::{Sign, Thresholds, USUAL_BYTES_PER_SECOND};
 use crate::facts::usage::{idle_level, waits};
 use crate::facts::{Facts, Guest};

@@ -6,8 +6,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, LoadFigures, LoadSample, Observation, ObservedGuest, RunState, Vmid};
-use spot_planner::facts::usage::activity;
 use spot_planner::facts::usage::thresholds::Sign;
+use spot_planner::facts::usage::{activity, settings};
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::plan::reports::never_idle::SignThresholds;
 
@@ -146,7 +146,7 @@ impl LoadHistory {
         if is_signalled || thresholds.is_empty() {
             return Some(JudgedLoad { thresholds, pattern: LoadPattern::Signal });
         }
-        self.judge_samples(&Measured::Guest(vmid), thresholds, activity::quiet_for(facts, guest))
+        self.judge_samples(&Measured::Guest(vmid), thresholds, settings::quiet_for(facts, guest))
     }
 
     fn judge_samples(
@@ -162,7 +162,7 @@ impl LoadHistory {
 }
 
 fn guest_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> SignThresholds {
-    activity::thresholds(facts, guest).shown().collect()
+    settings::thresholds(facts, guest).shown().collect()
 }
 
 fn host_thresholds(facts: &Facts<'_>, host: &HostName) -> SignThresholds {
