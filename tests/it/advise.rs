@@ -366,7 +366,7 @@ fn several_typed_windows_are_saved_and_offered_again() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
-fn a_guest_that_idles_above_the_usual_threshold_gets_a_higher_one() {
+fn a_noisy_guest_needs_no_threshold_unless_it_is_beyond_the_limits() {
     let idling = "{ from: '00:00', for: 24h, cpu: 18% }";
     let policy_for = |habits: &str| {
         let world = without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", habits);
@@ -376,12 +376,9 @@ fn a_guest_that_idles_above_the_usual_threshold_gets_a_higher_one() {
     };
 
     let with_films = policy_for(&format!("{idling}, {{ from: '20:00', for: 2h, cpu: 60% }}"));
-    let thresholds = with_films.split_once("in_use: { cpu: ").expect(&with_films).1;
-    let percent: u32 =
-        thresholds.split('%').next().and_then(|share| share.parse().ok()).expect("a share");
-    assert!((22..=35).contains(&percent) && !with_films.contains("ignore"), "{with_films}");
+    assert!(!with_films.contains("cpu:") && !with_films.contains("ignore"), "{with_films}");
 
-    let constant = policy_for(idling);
+    let constant = policy_for(&idling.replace("18%", "95%"));
     assert!(constant.contains("in_use: ignore"), "{constant}");
 }
 
@@ -495,7 +492,7 @@ tokens:";
 fn a_nas_a_player_and_a_recorder_get_their_rules_commands_and_door() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }
-  - { vmid: 111, kind: ct, name: frigate, host: host2, disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h }] }
+  - { vmid: 111, kind: ct, name: frigate, host: host2, disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h, network: 2 MB/s }] }
   - vmid: 112
     kind: ct
     name: navidrome
@@ -672,7 +669,7 @@ hosts:
 #[ignore = "slow; tests/run advise runs it"]
 fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
     let guests = "
-  - { vmid: 111, kind: ct, name: frigate, host: host2, tags: [spot-stop], disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h }] }
+  - { vmid: 111, kind: ct, name: frigate, host: host2, tags: [spot-stop], disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h, network: 2 MB/s }] }
   - vmid: 112
     kind: ct
     name: navidrome
