@@ -708,7 +708,7 @@ guests:
 
     let (_, said, _) = host.setup(&["--yes", "--test-wake=no", "--arm=no"]);
     assert!(said.contains("host2 cannot be tested now"), "{said}");
-    assert!(said.contains("Shut down desktop (301) until the test is over"), "{said}");
+    assert!(said.contains("which guest 301 uses; stop guest 301"), "{said}");
 }
 
 /// A setup that waits for the test wake of host2, which a long backup blocks.

@@ -5,9 +5,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about, list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::{
-    CommandState, CommandView, CommandWant, GuestView, OutcomeCode, Status,
-};
+use spot_planner::status::{CommandState, CommandView, CommandWant, OutcomeCode, Status};
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
@@ -261,49 +259,17 @@ impl<S: LocalSystem> Setup<'_, S> {
         };
 
         let effect = &shown.effect;
-        let staying = effect.guests.iter().filter(|guest| guest.outcome == OutcomeCode::Stays);
-        let staying: Vec<Vmid> = staying.map(|guest| guest.guest).collect();
-        if staying.is_empty() {
+        if effect.guests.iter().all(|guest| guest.outcome != OutcomeCode::Stays) {
             return Ok(Some(shown));
         }
 
-        match what_to_stop(&self.status().await?, host, &staying) {
-            Some(sentences) => say(&sentences)?,
-            None => say(&format!(
-                "{host} cannot be tested now: {}. Shut down the guests that would keep running, \
-                 and run `spot setup` again.",
-                effect.sentences().join("; ")
-            ))?,
-        }
+        say(&format!(
+            "{host} cannot be tested now: {}. Shut down the guests that would keep running, and run \
+             `spot setup` again.",
+            effect.sentences().join("; ")
+        ))?;
         Ok(None)
     }
-}
-
-/// Which guests must be shut down for the test of `host`, if guests of other hosts need some of
-/// those that are `staying` there.
-fn what_to_stop(status: &Status, host: &HostName, staying: &[Vmid]) -> Option<String> {
-    let label = |guest: &GuestView| match &guest.name {
-        Some(name) => format!("{name} ({})", guest.vmid),
-        None => format!("guest {}", guest.vmid),
-    };
-    let servers = || {
-        status
-            .guests
-            .iter()
-            .filter(|guest| staying.contains(&guest.vmid) && !guest.needed_by.is_empty())
-    };
-    let users = status.guests.iter().filter(|guest| {
-        guest.host != *host && servers().any(|server| server.needed_by.contains(&guest.vmid))
-    });
-
-    let users = list(users.map(label));
-    (!users.is_empty()).then(|| {
-        format!(
-            "{host} cannot be tested now, because guests on other hosts need {}. Shut down {users} \
-             until the test is over, and run `spot setup` again.",
-            list(servers().map(label))
-        )
-    })
 }
 
 /// Prints a sentence of the service, whose times are in RFC 3339.
