@@ -266,7 +266,7 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
 
 #[test]
 fn a_token_releases_only_what_it_began() {
-    let api = Client::start();
+    let api = Client::without_running_guests();
     let post = |command: &str, token| {
         let answer = api.send("post", &format!("/api/v1/hosts/host2/{command}"), token, "");
         assert_eq!(answer.status, 200, "{command}: {}", answer.body);

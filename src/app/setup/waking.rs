@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, about, list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::{CommandState, CommandView, CommandWant, OutcomeCode, Status};
+use spot_planner::status::{CommandState, CommandView, CommandWant, OutcomeCode};
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};

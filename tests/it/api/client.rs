@@ -65,7 +65,18 @@ impl Answer {
 impl Client {
     /// Starts a service, and returns once that has seen the cluster.
     pub fn start() -> Client {
-        let mut home = Home::at_speed(WORLD, POLICY, SPEED)
+        Client::of(WORLD)
+    }
+
+    /// No guest is in the way of a test wake of host2.
+    pub fn without_running_guests() -> Client {
+        Client::of(
+            &WORLD.replace("name: nas, host: host2", "name: nas, host: host2, state: stopped"),
+        )
+    }
+
+    fn of(world: &str) -> Client {
+        let mut home = Home::at_speed(world, POLICY, SPEED)
             .with_env("PAGE_PASSWORD", PASSWORD)
             .with_env("OF_ANNA", ANNA)
             .with_env("OF_CI", CI)

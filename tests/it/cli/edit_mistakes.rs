@@ -359,6 +359,7 @@ hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }, { name: host3 }]
 guests:
   - { vmid: 200, kind: vm, host: host2, cores: 4, idle_load: { cpu: 25%, received: 2 MB/s } }
   - { vmid: 201, kind: vm, host: host2, cores: 4, idle_load: { cpu: 12%, network: 40 kB/s } }
+tokens: [{ id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }]
 ";
     let policy = "timezone: UTC
 hosts:
