@@ -79,13 +79,13 @@ fn a_remedy_that_moves_local_disks_names_the_downtime() {
 
 #[test]
 fn a_stopped_guest_is_no_news_on_another_host() {
-    let sent = lines("notice-of-a-stopped-guest-that-is-moved", ") guest 152 was shut down");
+    let sent = lines("notice-of-a-stopped-guest-that-is-moved", ") guest 152 has been off since");
     assert_eq!(sent.len(), 1, "{sent:?}");
 }
 
 #[test]
 fn each_stop_of_a_guest_is_told_once_and_is_never_over() {
-    let sent = lines("a-guest-that-is-shut-down-is-told-once", ") guest 160 was shut down");
+    let sent = lines("a-guest-that-is-shut-down-is-told-once", ") guest 160 has been off since");
     let days: Vec<_> = sent.iter().map(|(minute, _)| minute / (24 * 60)).collect();
     assert_eq!(days, [0, 2], "{sent:?}");
     assert!(sent.iter().all(|(_, what)| what.starts_with("(remark)")), "{sent:?}");

@@ -579,8 +579,8 @@ fn the_measures_of_a_use_are_named() {
     for (story, signs) in [
         (
             "in-use-a-film-has-just-begun-on-an-idle-host",
-            "at 10 % CPU usage or more, at 1 MB/s or more of network and disk traffic and while it \
-             sends 30 kB/s or more",
+            "at 10 % CPU usage or more, at 1 MB/s or more of network and disk traffic, while it \
+             sends 30 kB/s or more and while it receives 200 kB/s or more",
         ),
         ("in-use-by-a-signal", "while streams > 0 is true or its signal cannot be read"),
     ] {
