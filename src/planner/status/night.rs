@@ -12,6 +12,9 @@ use crate::facts::Blocked;
 use crate::plan::Carrier;
 use crate::reasons::CarriedGuests;
 
+/// Further guests are only counted, and `spot why` names them.
+const MOST_GUESTS_IN_A_LINE: usize = 8;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CarrierView {
     pub host: HostName,
@@ -100,7 +103,11 @@ impl Status {
             1 => "keeps",
             _ => "keep",
         };
-        let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
+        let guests = if guests.len() > MOST_GUESTS_IN_A_LINE {
+            format!("{} guests", guests.len())
+        } else {
+            list(guests.iter().map(|guest| format!("guest {guest}")))
+        };
         let name = &host.name;
         Some(format!("{guests} {keep} {name} on; `spot why {name}` shows what would let it sleep"))
     }
