@@ -65,7 +65,6 @@ pub const ROWS: &[Row] = &[
     ("remedy/undrain/other", "[spot undrain {host}] when you are done with it; or {other}", ""),
     ("remedy/undrain", "[spot undrain {host}]", ""),
     ("remedy/up", "spot up {host}", ""),
-    ("remedy/up_first", "[spot up {host}] first", ""),
     ("remedy/bring_back", "run {commands} now, because guest {user} has a disk there. Then, ", ""),
     (
         "remedy/name_server",

@@ -96,7 +96,7 @@ impl CommandContext<'_> {
         }
 
         let wake = match self.host_to_restore_quorum(&staying) {
-            Some(host) => text!(CAUSES, "remedy/up_first", host),
+            Some(host) => Text::from(format!("leave it on until {host} is on")),
             None => Text::from("leave it on"),
         };
         Some(text!(
