@@ -133,6 +133,8 @@ fn next_level(
 
 #[cfg(test)]
 mod tests {
+    use spot_model::GuestLoad;
+
     use super::*;
 
     #[test]
