@@ -811,7 +811,6 @@ not_played:
   refusals not_here/unknown: its line belongs in spot.yaml, which a story does not have
   # These are no blocks, and other tests carry them out.
   blocked door_unusable/unread: a story knows the cards of its guests; tests/wake carries it out
-  causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out
   machines way/in_vain: &finding it is a finding of doctor; tests/it/machines.rs sees a test wake record each way
   machines way/untried: *finding
   # Only a mistake in the plan could bring these about: it asks the same question first.

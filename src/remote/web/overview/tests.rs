@@ -508,13 +508,10 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
         .skip(1)
         .filter_map(|rest| rest.split("</details>").next())
         .collect();
+    assert!(!read(&lists).contains("Today 09:00"), "a past period is listed as coming");
     says(
         &read(&lists),
-        &[
-            "Today 09:00 – 11:00: it was requested by anna.",
-            "Tue 18:00 – 22:00: schedule evenings.",
-            "2.0 h : it was requested by anna",
-        ],
+        &["Tue 18:00 – 22:00: schedule evenings.", "2.0 h : it was requested by anna"],
     );
     says(&read(&page), &["Quiet hours Today 22:00 – Tue 07:00"]);
 }

@@ -348,7 +348,7 @@ fn a_reported_block_stands_until_the_new_answer() {
 }
 
 #[test]
-fn unreadable_data_counts_as_active() {
+fn unreadable_data_counts_as_active_except_for_the_history() {
     let serves = format!("{SERVES}, busy_while: [games]");
     let questions: Vec<Question> = quiet().answers.keys().cloned().collect();
     let mut unread = Vec::new();
@@ -357,8 +357,14 @@ fn unreadable_data_counts_as_active() {
         let gap = spot_model::Gap { what: "it".into(), why: "no response".into() };
         seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
         let codes = inhibitor_codes(&serves, &seen, Pending);
-        assert!(codes.as_ref().is_some_and(|codes| !codes.is_empty()), "{question:?}: {codes:?}");
-        unread.push(codes);
+        // A host without a history would otherwise never sleep.
+        let blocks = !matches!(question, Question::HostTraffic(_));
+        assert_eq!(
+            codes.as_ref().map(|codes| !codes.is_empty()),
+            Some(blocks),
+            "{question:?}: {codes:?}"
+        );
+        unread.extend(codes.filter(|_| blocks));
 
         seen.answers.remove(question);
         assert_eq!(inhibitor_codes(&serves, &seen, Pending), None, "{question:?}");
