@@ -17,4 +17,5 @@ events:
   - { at: "Mon 22:55", replicate: { guest: 201, to: host1, for: 2m } }
 ends: Tue 01:00
 expect:
-  - { from: "Mon 23:06", off: [host2] }
+  - { from: "Mon 23:06", stopped: [201] }
+  - { from: "Mon 23:20", off: [host2] }

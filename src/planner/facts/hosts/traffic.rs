@@ -78,8 +78,8 @@ fn has_guest_on_network_storage(facts: &Facts<'_>, host: &HostName) -> bool {
     })
 }
 
-/// The hosts whose newest history says something else than the journal. A history that cannot be
-/// read shows no traffic. A host keeps its verdict while it is being drained.
+/// The hosts whose newest history says something else than the journal. A host keeps its verdict
+/// while it is being drained, and while its history cannot be read or says nothing.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for host in facts.policy.hosts().keys().filter(|host| !facts.is_leaving(host)) {
@@ -88,8 +88,8 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
         let is_of_this_boot = |asked| record.member && record.since <= Some(asked);
         let Some(read) = read.filter(|read| is_of_this_boot(read.asked.civil)) else { continue };
 
-        let sends = matches!(&read.answer, Ok(Answer::HostTraffic(minutes))
-            if is_use(minutes, record.booted, &copies(facts, host)));
+        let Ok(Answer::HostTraffic(minutes)) = &read.answer else { continue };
+        let Some(sends) = is_use(minutes, record.booted, &copies(facts, host)) else { continue };
         if sends != record.sends_since.is_some() {
             entries.push(Entry::TrafficChanged { host: host.clone(), sends });
         }
@@ -98,17 +98,23 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
 }
 
 /// Whether a host has sent enough in the last ten of its minutes since it `booted` that are free of
-/// `copies`. So a film that goes on during a backup is still seen when that backup ends.
-fn is_use(minutes: &[SentMinute], booted: Option<Timestamp>, copies: &[Range<Timestamp>]) -> bool {
+/// `copies`. So a film that goes on during a backup is still seen when that backup ends. `None` if
+/// too few minutes are left to tell.
+fn is_use(
+    minutes: &[SentMinute],
+    booted: Option<Timestamp>,
+    copies: &[Range<Timestamp>],
+) -> Option<bool> {
     let is_free = |minute: &&SentMinute| {
         let (from, until) = (minute.until - MINUTE - COPY_MARGIN, minute.until + COPY_MARGIN);
         booted <= Some(minute.until)
             && copies.iter().all(|copy| copy.end < from || until < copy.start)
     };
 
-    let last = minutes.iter().rev().filter(is_free).take(AVERAGED_MINUTES);
-    let sum = last.fold(0, |sum: u64, minute| sum.saturating_add(minute.bytes_per_second));
-    sum / AVERAGED_MINUTES as u64 >= HOST_SENT_BYTES_PER_SECOND
+    let last: Vec<_> = minutes.iter().rev().filter(is_free).take(AVERAGED_MINUTES).collect();
+    let sum = last.iter().fold(0, |sum: u64, minute| sum.saturating_add(minute.bytes_per_second));
+    let is_enough = sum / AVERAGED_MINUTES as u64 >= HOST_SENT_BYTES_PER_SECOND;
+    (is_enough || last.len() == AVERAGED_MINUTES).then_some(is_enough)
 }
 
 /// When PVE has backed up, restored, migrated or replicated guests. The tasks of other hosts count
@@ -170,15 +176,16 @@ mod tests {
     #[test]
     fn the_last_ten_minutes_without_a_copy_count() {
         for (what, text, copy, expected) in [
-            ("a film", "......ffffff", None, true),
-            ("its last minutes", "ffffff.......", None, false),
-            ("a backup", "......#####..", Some(6..11), false),
-            ("a film during a backup", "ffffff############", Some(6..18), true),
+            ("a film", "......ffffff", None, Some(true)),
+            ("its last minutes", "ffffff.......", None, Some(false)),
+            ("a backup", "............#####..", Some(12..17), Some(false)),
+            ("a film during a backup", "ffffff############", Some(6..18), Some(true)),
+            ("nothing but a backup", "############", Some(0..12), None),
         ] {
             let copy = copy.map(|copy: Range<u64>| minute(copy.start)..minute(copy.end));
             assert_eq!(is_use(&minutes(text), None, copy.as_slice()), expected, "{what}");
         }
-        assert!(!is_use(&minutes("ffffffff.."), Some(minute(9)), &[]), "a film before the boot");
+        assert_eq!(is_use(&minutes("ffffffff.."), Some(minute(9)), &[]), None, "before the boot");
     }
 
     #[test]
@@ -195,6 +202,6 @@ mod tests {
         };
 
         let sent = minutes("#....#....#....#....#..");
-        assert!(!is_use(&sent, None, &runs_of(&job, minute(23))));
+        assert_ne!(is_use(&sent, None, &runs_of(&job, minute(23))), Some(true));
     }
 }
