@@ -41,7 +41,8 @@ pub(super) struct InactiveStorages {
     /// By storage, and by the host on which it is inactive.
     interruptions: BTreeMap<String, BTreeMap<HostName, Interruption>>,
     suspicions: BTreeMap<String, Suspicion>,
-    /// The network storages that still worked when a host went to sleep, until it reports again.
+    /// The network storages that still worked when a host went to sleep, until they work again or
+    /// cause a suspicion.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     worked_until_sleep: BTreeMap<HostName, BTreeSet<String>>,
 }
@@ -157,18 +158,24 @@ impl InactiveStorages {
                 self.worked_until_sleep.entry(host.clone()).or_default().insert(name.clone());
             }
 
-            let has_worked = self.worked_until_sleep.contains_key(host)
-                && is_reliable(seen, ledger, listed)
-                && !ledger.has_begun_power_off(host)
-                && self.worked_until_sleep.get_mut(host).is_some_and(|names| names.remove(name));
+            let Some(worked) = self.worked_until_sleep.get_mut(host) else { continue };
+            let is_back = is_reliable(seen, ledger, listed) && !ledger.has_begun_power_off(host);
+            if !is_back || !worked.contains(name) {
+                continue;
+            }
+
             let interruption =
                 self.interruptions.get_mut(name).and_then(|hosts| hosts.get_mut(host));
-            let Some(interruption) = interruption.filter(|_| has_worked) else { continue };
+            let Some(interruption) = interruption else {
+                worked.remove(name);
+                continue;
+            };
 
             let facts = Facts::new(policy, seen, ledger, now);
             if is_needed_for_backup(&facts, name) {
                 let guests = facts.guests_on(host).map(|guest| Server::Guest(guest.vmid));
                 interruption.stopped.extend(guests);
+                worked.remove(name);
             }
         }
         self.worked_until_sleep.retain(|_, names| !names.is_empty());

@@ -43,7 +43,10 @@ pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
         draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
 
     let for_backups = needed_for_backups(&draft.context());
-    draft.needs.to_start.extend(for_backups);
+    if !for_backups.is_empty() {
+        draft.needs.to_start.extend(for_backups);
+        servers::add_reasons(draft);
+    }
 
     let mut needed_hosts = BTreeSet::new();
     loop {
