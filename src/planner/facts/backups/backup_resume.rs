@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{BackupJob, Vmid};
+use spot_model::{BackupJob, HostName, Vmid};
 
 use crate::facts::priority::outage;
 use crate::facts::windows::timed;
@@ -102,7 +102,7 @@ pub fn obstacle<'a>(
     } else if timed::why_stopped_by_signal(facts, guest).is_some() {
         Some(ResumeObstacle::Signal)
     } else {
-        unavailable_need(facts, guest, at).map(ResumeObstacle::Needs)
+        unavailable_need(facts, guest, job, at).map(ResumeObstacle::Needs)
     }
 }
 
@@ -121,8 +121,20 @@ fn stop_job_near<'a>(facts: &Facts<'a>, guest: Guest<'_>, at: Timestamp) -> Opti
     )
 }
 
-/// A guest that `user` needs, that does not run, and that cannot simply be started beside it.
-fn unavailable_need(facts: &Facts<'_>, user: Guest<'_>, at: Timestamp) -> Option<Vmid> {
+/// A guest that `user` needs, that does not run, and that cannot simply be started beside it or on
+/// a host that is woken for the same `job`.
+fn unavailable_need(
+    facts: &Facts<'_>,
+    user: Guest<'_>,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Vmid> {
+    let is_on = |host: &HostName| {
+        let mut woken = facts.ledger.backups.wakes.needed_by(&job.id);
+        *host == user.host
+            || woken.any(|(woken, users)| woken == host && users.contains(&user.host))
+    };
+
     facts
         .dependencies
         .transitive_needs_of(user.vmid)
@@ -132,7 +144,7 @@ fn unavailable_need(facts: &Facts<'_>, user: Guest<'_>, at: Timestamp) -> Option
         .find(|needed| {
             let would_lose_work =
                 needed.is_hibernated() && stop_job_near(facts, *needed, at).is_some();
-            needed.host != user.host || !needed.record.should_run() || would_lose_work
+            !is_on(&needed.host) || !needed.record.should_run() || would_lose_work
         })
         .map(|needed| needed.vmid)
 }
