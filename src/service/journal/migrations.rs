@@ -1,4 +1,4 @@
-//! Converts a journal of the schemas 1 to 10. Only this module knows their forms.
+//! Converts a journal of the schemas 1 to 11. Only this module knows their forms.
 //!
 //! The ledger is worked out by the old rules, and stored as a snapshot at the last entry. The old
 //! entries are then only history. They keep their numbers, kinds and sentences, and are rewritten
@@ -20,6 +20,8 @@ use spot_planner::ledger::{BY_HAND, Effect, Entry, Ledger, Wants};
 use super::schema::SCHEMA;
 use super::{Journal, JournalError, from_nanoseconds, nanoseconds};
 
+/// Later schemas have only added kinds of entries, which older versions cannot read.
+const FIRST_OF_PRESENT_FORM: i64 = 11;
 const DROPPED_PROBLEMS: &[&str] = &["always_sends", "storage_undeclared"];
 
 /// The state after the last old entry, and the entries that have a new form, by number.
@@ -31,6 +33,11 @@ struct Conversion {
 impl Journal {
     /// Converts the journal in one transaction.
     pub(super) fn migrate(&self) -> Result<(), JournalError> {
+        if self.schema()? >= FIRST_OF_PRESENT_FORM {
+            let raised = self.connection.pragma_update(None, "user_version", SCHEMA);
+            return raised.map_err(|fault| self.fault(fault));
+        }
+
         let Conversion { ledger, rewritten } = self.conversion()?;
         let problems = self.converted_problems()?;
         let snapshot = serde_json::to_string(&ledger).expect("a ledger is always JSON");

@@ -122,10 +122,10 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 12).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 13).unwrap();
 
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 12"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 13"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.
@@ -463,6 +463,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("9", 9, 1835),
         ("10", 10, 1842),
         ("10-defaults", 10, 83),
+        ("11", 11, 157),
     ];
 
     for (name, old, entries) in journals {
@@ -479,7 +480,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         }
 
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 11));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 12));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);
@@ -489,17 +490,17 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
 }
 
 #[test]
-fn a_journal_of_the_present_schema_is_read_whole_and_not_copied() {
+fn a_journal_of_schema_11_keeps_its_state() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals/11/journal.db");
     std::fs::write(&path, std::fs::read(kept).unwrap()).unwrap();
 
-    drop(Journal::open(&path, "homelab", "outside").unwrap());
+    let store = Journal::open(&path, "homelab", "outside").unwrap();
 
-    let history = Journal::read_only(&path).unwrap().history(&HistoryFilter::default()).unwrap();
-    assert_eq!(history.len(), 157);
-    assert!(!folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION"))).exists());
+    let copy = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION"), "/journal.db"));
+    assert_eq!(*store.ledger(), Journal::read_only(&copy).unwrap().replay().unwrap());
+    assert!(store.ledger().hosts.len() > 1);
 }
 
 #[test]
