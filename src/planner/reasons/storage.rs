@@ -116,14 +116,17 @@ fn reason_to_serve(
         .guests_on(host)
         .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(&storage.name)))
         .find(|guest| {
-            let is_due =
-                || wanted_since.is_some() && timed::should_run(facts, *guest) && will_use(*guest);
+            let is_due = || {
+                (wanted_since.is_some() || is_on(facts, host))
+                    && timed::should_run(facts, *guest)
+                    && will_use(*guest)
+            };
             guest_needs_server(facts, *guest, server, storage, reasons, wanted_since, is_due)
         });
     let Some(guest) = guest else {
-        let guest = facts.guests_on(host).find(|guest| {
-            is_machine && may_need(facts, *guest, storage, wanted_since.is_some(), will_use)
-        })?;
+        let guest = facts
+            .guests_on(host)
+            .find(|guest| is_machine && may_need(facts, *guest, storage, wanted_since.is_some()))?;
         let text = coded!(
             REASONS,
             "storage/maybe",
@@ -174,7 +177,6 @@ fn may_need(
     guest: Guest<'_>,
     storage: &ServedStorage<'_>,
     is_host_wanted: bool,
-    will_use: WillUse<'_>,
 ) -> bool {
     let config = facts.seen.storage_configs().and_then(|configs| configs.get(&storage.name));
     let is_for_disks =
@@ -195,10 +197,9 @@ fn may_need(
         None => storage.is_declared_for_guests() || (is_for_disks && was_never_read),
     };
     let will_be_used = || {
-        let may_be_due = timed::should_run(facts, guest) || jobs_of(facts, guest).next().is_some();
         starts_at_boot(facts, guest)
-            || jobs_of(facts, guest).any(|job| job.repeats)
-            || (may_be_due && will_use(guest))
+            || timed::should_run(facts, guest)
+            || jobs_of(facts, guest).next().is_some()
     };
     is_host_wanted && may_use_it && will_be_used()
 }

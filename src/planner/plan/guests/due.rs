@@ -12,6 +12,13 @@ use crate::reasons::reason::wake_blocks;
 /// Whether a stopped guest that should run will use its storages: it is started, or its host is on
 /// for its backup. Many reasons of a host start only one guest, or none.
 pub fn will_use_storages(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    if ctx.needs.to_start.contains(&guest.vmid) {
+        return true;
+    }
+    if !ctx.wanted(&guest.host) || ctx.left_alone(&guest.host) {
+        return false;
+    }
+
     let is_backed_up = || {
         ctx.reasons(&guest.host).iter().any(Reason::for_backups)
             && jobs_of(ctx, guest).next().is_some()
@@ -20,7 +27,6 @@ pub fn will_use_storages(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     (guest.phase.may_be_up() && guest.phase != GuestPhase::Unreported)
         || start::is_due_with_host(ctx, guest)
         || guest.has_schedule()
-        || ctx.needs.to_start.contains(&guest.vmid)
         || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
         || is_due_to_start(ctx, guest)
         || is_backed_up()

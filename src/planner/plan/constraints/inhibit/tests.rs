@@ -374,6 +374,32 @@ fn unreadable_data_counts_as_active_except_for_the_history() {
 }
 
 #[test]
+fn a_failed_reading_of_the_history_does_not_end_known_traffic() {
+    let host = HostName::from("host2");
+    let policy = policy("");
+    let mut ledger = Ledger::default();
+    let record = ledger.hosts.entry(host.clone()).or_default();
+    record.member = true;
+    record.sends_since = Some(now().civil);
+
+    let quiet_minute = |back| spot_model::SentMinute {
+        until: now().civil - Duration::from_mins(back),
+        bytes_per_second: 0,
+    };
+    let no_traffic = Answer::HostTraffic((0..10).rev().map(quiet_minute).collect());
+    let gap = spot_model::Gap { what: "it".into(), why: "no response".into() };
+
+    for (answer, ends) in [(Ok(no_traffic), true), (Err(gap), false)] {
+        let mut seen = quiet();
+        let read = StampedAnswer { asked: now(), answer };
+        seen.answers.insert(Question::HostTraffic(host.clone()), read);
+
+        let facts = crate::facts::Facts::new(&policy, &seen, &ledger, now().civil);
+        assert_eq!(!traffic::changed(&facts).is_empty(), ends);
+    }
+}
+
+#[test]
 fn the_absence_of_ceph_and_zfs_is_read_again_before_it_expires() {
     let host = HostName::from("host2");
     let policy = policy("");
