@@ -31,6 +31,11 @@ impl BackupWakes {
         self.needs.iter().filter_map(move |(host, jobs)| Some((host, jobs.get(job)?)))
     }
 
+    /// Whether `job` needs `host` for the backup of the guests of `user`.
+    pub fn is_needed_for(&self, host: &HostName, job: &str, user: &HostName) -> bool {
+        self.needs_of(host).and_then(|jobs| jobs.get(job)).is_some_and(|users| users.contains(user))
+    }
+
     pub fn has_any_up_to_date(&self, host: &HostName) -> bool {
         self.up_to_date.contains_key(host)
     }

@@ -12,7 +12,7 @@ use crate::facts::Blocked;
 use crate::plan::Carrier;
 use crate::reasons::CarriedGuests;
 
-/// Further guests are only counted, and `spot why` names them.
+/// With more guests than this, a line gives only their number. `spot why` names them all.
 const MOST_GUESTS_IN_A_LINE: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

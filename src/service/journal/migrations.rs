@@ -20,7 +20,8 @@ use spot_planner::ledger::{BY_HAND, Effect, Entry, Ledger, Wants};
 use super::schema::SCHEMA;
 use super::{Journal, JournalError, from_nanoseconds, nanoseconds};
 
-/// Later schemas have only added kinds of entries, which older versions cannot read.
+/// From this schema on, a journal needs only the new number, because later schemas have only added
+/// kinds of entries.
 const FIRST_OF_PRESENT_FORM: i64 = 11;
 const DROPPED_PROBLEMS: &[&str] = &["always_sends", "storage_undeclared"];
 

@@ -159,8 +159,8 @@ impl InactiveStorages {
             }
 
             let Some(worked) = self.worked_until_sleep.get_mut(host) else { continue };
-            let is_back = is_reliable(seen, ledger, listed) && !ledger.has_begun_power_off(host);
-            if !is_back || !worked.contains(name) {
+            let is_back = || is_reliable(seen, ledger, listed) && !ledger.has_begun_power_off(host);
+            if !worked.contains(name) || !is_back() {
                 continue;
             }
 

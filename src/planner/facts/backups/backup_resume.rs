@@ -130,9 +130,7 @@ fn unavailable_need(
     at: Timestamp,
 ) -> Option<Vmid> {
     let is_on = |host: &HostName| {
-        let mut woken = facts.ledger.backups.wakes.needed_by(&job.id);
-        *host == user.host
-            || woken.any(|(woken, users)| woken == host && users.contains(&user.host))
+        *host == user.host || facts.ledger.backups.wakes.is_needed_for(host, &job.id, &user.host)
     };
 
     facts

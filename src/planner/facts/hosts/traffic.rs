@@ -202,6 +202,6 @@ mod tests {
         };
 
         let sent = minutes("#....#....#....#....#..");
-        assert_ne!(is_use(&sent, None, &runs_of(&job, minute(23))), Some(true));
+        assert_eq!(is_use(&sent, None, &runs_of(&job, minute(23))), Some(false));
     }
 }

@@ -309,8 +309,7 @@ pub(super) fn relies_on(
 
 /// Whether `upkeep` wakes `host` for the backup of its guests, even if PVE would repeat that.
 fn is_needed_for_own_guests(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
-    let mut needed = ctx.ledger.backups.wakes.needed_by(&job.id);
-    needed.any(|(needed, users)| needed == host && users.contains(host))
+    ctx.ledger.backups.wakes.is_needed_for(host, &job.id, host)
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.

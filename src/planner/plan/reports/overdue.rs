@@ -107,8 +107,8 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
     let stopped = guest.record.last_event_at().max(opened)?;
-    // The ledger calls a host ready until it has left.
-    let ready = ctx.ledger.host(&host).ready.filter(|_| !ctx.ledger.is_powering_off(&host));
+    // A host that is shutting down starts no guest, although the ledger still has it as ready.
+    let ready = if ctx.ledger.is_powering_off(&host) { None } else { ctx.ledger.host(&host).ready };
     let due = match ready {
         Some(ready) => since.max(ready).max(stopped) + GUEST_START_TIMEOUT,
         None => since.max(stopped) + HOST_READY_TIMEOUT,

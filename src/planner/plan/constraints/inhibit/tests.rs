@@ -364,7 +364,9 @@ fn unreadable_data_counts_as_active_except_for_the_history() {
             Some(blocks),
             "{question:?}: {codes:?}"
         );
-        unread.extend(codes.filter(|_| blocks));
+        if blocks {
+            unread.push(codes);
+        }
 
         seen.answers.remove(question);
         assert_eq!(inhibitor_codes(&serves, &seen, Pending), None, "{question:?}");
