@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
-use spot_planner::facts::input::dependencies::Dependencies;
+use spot_planner::facts::input::graph::Graph;
 use spot_planner::plan::ImmobileGuest;
 use spot_planner::plan::{VoteOutlook, voters_of_proposal};
 use spot_policy::{GuestRule, GuestTraits, Policy};
@@ -91,7 +91,7 @@ struct Summariser<'a> {
     advice: &'a WholeAdvice,
     mover: Mover,
     forecasts: BTreeMap<Vmid, ImmobileGuest>,
-    needs: Dependencies,
+    needs: Graph,
     hours: BTreeMap<&'a HostName, WeekHours>,
 }
 

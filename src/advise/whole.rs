@@ -3,7 +3,7 @@
 use spot_model::{HostName, Vmid};
 use spot_planner::facts::Blocked;
 use spot_planner::facts::guests::pve_settings::startup_changes;
-use spot_planner::facts::input::dependencies::Dependencies;
+use spot_planner::facts::input::graph::Graph;
 use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_policy::Policy;
 
@@ -142,8 +142,8 @@ impl WholeAdvice {
     }
 
     /// Which guest needs which under the advised policy, as the service judges it.
-    pub(super) fn needs_of_guests(&self, home: &Home) -> Dependencies {
-        Dependencies::of(&self.policy, &home.findings.seen, &home.setting.ledger)
+    pub(super) fn needs_of_guests(&self, home: &Home) -> Graph {
+        Graph::of(&self.policy, &home.findings.seen, &home.setting.ledger)
     }
 
     /// The commands that make PVE's "Start at boot" start a needed guest before its users, each

@@ -5,12 +5,12 @@
 //!
 //! | module | subject |
 //! |---|---|
-//! | [`input`] | [`Facts`] and [`Guest`], which nearly every function of the planner takes |
+//! | [`input`] | [`Facts`] and [`Guest`], which nearly every function takes, and the graph of needs |
 //! | `blocked` | how any check says no, with its cause and its remedy |
 //! | [`priority`] | pauses and outages, and what takes priority over what |
 //! | [`hosts`] | what a host costs, and whether it can be woken |
 //! | [`guests`] | what ties a guest to its host |
-//! | [`storages`] | who depends on the server of a storage |
+//! | [`storages`] | what the storages of a server mean for it |
 //! | [`leases`] | which requests are in force |
 //! | [`usage`] | whether a guest is in use, and how long `spot` waits for it |
 //! | [`windows`] | the hours of guests, and the cheapest hours of a window |

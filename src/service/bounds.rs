@@ -20,7 +20,7 @@ use spot_model::signal::on_battery;
 use spot_model::{
     Answer, EvidenceKind, HostName, Observation, PowerDeviceKind, Question, Tier, Vmid,
 };
-use spot_planner::facts::input::dependencies::Dependencies;
+use spot_planner::facts::input::graph::Graph;
 use spot_planner::ledger::{HostRecord, Ledger, Pause, Presence};
 use spot_policy::{Condition, HostSettings, Inhibitor, Policy};
 
@@ -243,9 +243,9 @@ pub fn bounds(
     settings: &ServiceSettings,
     now: Timestamp,
 ) -> Bounds {
-    let dependencies = Dependencies::of(policy, seen, ledger);
-    let commanded = commands::commanded(seen, ledger, &dependencies, settings.mode, now);
-    let guests = guests::guest_bounds(policy, seen, ledger, &dependencies, now);
+    let graph = Graph::of(policy, seen, ledger);
+    let commanded = commands::commanded(seen, ledger, &graph, settings.mode, now);
+    let guests = guests::guest_bounds(policy, seen, ledger, &graph, now);
     let may_power_off: BTreeSet<HostName> = verdicts(policy, seen, ledger, now)
         .into_iter()
         .filter(|(_, verdict)| verdict.is_ok())
@@ -278,7 +278,7 @@ pub fn bounds(
         commanded_guests: commanded
             .guests
             .into_iter()
-            .chain(guests::stopped_by_command(policy, seen, ledger, &dependencies, now))
+            .chain(guests::stopped_by_command(policy, seen, ledger, &graph, now))
             .collect(),
         left_for_test: commands::left_for_test(ledger),
         here: settings.here.clone(),

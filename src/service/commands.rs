@@ -52,8 +52,8 @@ use spot_planner::detect;
 use spot_planner::facts::Facts;
 use spot_planner::facts::hosts::pools::suspension_warning;
 use spot_planner::facts::hosts::sender;
+use spot_planner::facts::input::graph::Kind;
 use spot_planner::facts::leases::{active, requests};
-use spot_planner::facts::storages::served::mounts_served_at;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::status::CommandWant;
 use spot_policy::{HostSettings, Policy};
@@ -476,7 +476,11 @@ impl CommandContext<'_> {
             together.contains(host)
                 && matches!(time_off, None | Some(TimeOff::Planned { begins: None, .. }))
         };
-        mounts_served_at(&facts, server)
+        facts
+            .graph
+            .edges_into(server)
+            .filter(|edge| edge.kind == Kind::Mount)
+            .map(|mount| (mount.storage_name(), &mount.from))
             .filter(|(_, by)| self.seen.is_member(by) && !goes_first(by))
             .map(|(storage, by)| text!(REPLIES, "down/mount", host = server, storage, by))
             .collect()

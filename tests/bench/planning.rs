@@ -19,6 +19,7 @@ use spot_backend::{Backend, Clock};
 use spot_model::{Here, Mode};
 use spot_planner::ledger::Ledger;
 use spot_planner::plan;
+use spot_planner::status::Agenda;
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_pve::{Endpoint, Endpoints, PveBackend};
@@ -83,9 +84,9 @@ fn main() {
     eprintln!("a plan that chooses among {MOST_HOSTS} hosts for 1,000 guests: {pool} ms");
 
     let served = SERVED_STORAGES.map(|storages| {
-        let turn = figure(block_on_local(with_servers(storages)));
-        eprintln!("{storages} served storages and jobs: turn {turn} ms");
-        serde_json::json!({ "storages": storages, "turn_ms": turn })
+        let times = block_on_local(with_servers(storages));
+        eprintln!("served storages and jobs: {times}");
+        times
     });
 
     let growth = serde_json::json!({
@@ -241,8 +242,9 @@ async fn pool(hosts: usize, guests: usize) -> Duration {
     planned(service, &policy, &clock, guests).await
 }
 
-/// The mean time of a turn in which host2 and a VM on it serve the disks of the guests of host3.
-async fn with_servers(storages: usize) -> Duration {
+/// The mean times of a turn and of the service's answers, while host2 and a VM on it serve the disks
+/// of the guests of host3.
+async fn with_servers(storages: usize) -> serde_json::Value {
     let hosts = "hosts:
   - { name: host1, always_on: true, votes: 3 }
   - { name: host2, mac: 'a8:a1:59:00:00:02' }
@@ -264,10 +266,31 @@ async fn with_servers(storages: usize) -> Duration {
     }
 
     let world = format!("{hosts}\n{served}{guests}{jobs}");
-    let (mut service, inbox, _) = service_of(&world, &policy(3, 0));
+    let policy = policy(3, 0);
+    let (mut service, inbox, _) = service_of(&world, &policy);
     // Enough to read what the guests are.
     rounds(&mut service, inbox, 20).await;
-    rounds(&mut service, Inbox::default(), TURNS).await
+    let turn = rounds(&mut service, Inbox::default(), TURNS).await;
+
+    let published = service.published().borrow().clone();
+    let agenda = || Agenda::of(&policy, &published.backups, None, published.status.at, 7);
+    serde_json::json!({
+        "storages": storages,
+        "turn_ms": figure(turn),
+        "status_ms": figure(mean(|| published.status_with_forecast())),
+        "why_ms": figure(mean(|| {
+            (published.status_with_forecast(), published.why(&"host2".into()))
+        })),
+        "agenda_ms": figure(mean(|| agenda().with_hours(&published))),
+    })
+}
+
+fn mean<T>(work: impl Fn() -> T) -> Duration {
+    let began = worked();
+    for _ in 0..TURNS {
+        std::hint::black_box(work());
+    }
+    (worked() - began) / TURNS
 }
 
 /// The mean time of a plan for the cluster as it is.
@@ -282,11 +305,7 @@ async fn planned(
     let seen = live.observe(&[]).await;
     assert_eq!(seen.guests.len(), guests, "every guest is seen");
 
-    let began = worked();
-    for _ in 0..TURNS {
-        drop(plan::plan(policy, &seen, &ledger, clock.now(), &plan::PreviousTurn::default()));
-    }
-    (worked() - began) / TURNS
+    mean(|| plan::plan(policy, &seen, &ledger, clock.now(), &plan::PreviousTurn::default()))
 }
 
 /// The CPU time of this thread, which does all the work.

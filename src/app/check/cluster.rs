@@ -17,7 +17,7 @@ use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
-use spot_planner::facts::storages::served::served_by_guest;
+use spot_planner::facts::storages::served_by_guest;
 use spot_planner::facts::{Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
 use spot_planner::plan::reports::immobile_guests::for_guest;
@@ -199,8 +199,8 @@ impl ClusterComparison {
         let Some(fault) = fault_of_needs(ctx, user) else { return };
 
         // An error rests only on names that PVE shows now.
-        let circle = ctx.dependencies.circle_of(user.vmid);
-        let unknown = ctx.dependencies.unknown_needs().get(&user.vmid);
+        let circle = ctx.graph.circle_of(user.vmid);
+        let unknown = ctx.graph.unknown_needs().get(&user.vmid);
         let (topic, is_certain) = match unknown {
             Some(unknown) if circle.is_empty() => {
                 let rule = ctx.policy.guest_rules()[rule_index].matches.clone();

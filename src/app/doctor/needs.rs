@@ -4,7 +4,7 @@
 use spot_messages::list;
 use spot_model::Observation;
 use spot_model::Question;
-use spot_planner::facts::input::dependencies::{Dependencies, are_declared};
+use spot_planner::facts::input::graph::{Graph, are_needs_declared};
 use spot_planner::plan::reports::checks::mismatched_needs;
 use spot_planner::plan::{PlanContext, fault_of_needs, plan_without_journal};
 use spot_policy::Policy;
@@ -16,7 +16,7 @@ const MOST_GUESTS_READ: usize = 1_000;
 
 /// The configurations that show who has a disk on a guest's storage, and who starts at boot.
 pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
-    if !are_declared(policy) {
+    if !are_needs_declared(policy) {
         return Vec::new();
     }
     guest_configurations(seen)
@@ -34,8 +34,8 @@ pub(super) fn guest_configurations(seen: &Observation) -> Vec<Question> {
 
 pub(super) fn needs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     let Some(policy) = doctor.policy else { return };
-    let has_none =
-        !are_declared(policy) && Dependencies::of(policy, &doctor.seen, &doctor.ledger).is_empty();
+    let has_none = !are_needs_declared(policy)
+        && Graph::of(policy, &doctor.seen, &doctor.ledger).has_no_needed_guest();
     if has_none || !doctor.seen.is_complete() {
         return;
     }
@@ -64,10 +64,10 @@ fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
     let mut reported = Vec::new();
     for guest in ctx.guests() {
         let Some(fault) = fault_of_needs(ctx, guest) else { continue };
-        let is_certain = all_are_named || ctx.dependencies.is_in_circle(guest.vmid);
+        let is_certain = all_are_named || ctx.graph.is_in_circle(guest.vmid);
 
         // The service may know from the history which guest a shared name means.
-        let unknown = ctx.dependencies.unknown_needs().get(&guest.vmid);
+        let unknown = ctx.graph.unknown_needs().get(&guest.vmid);
         if let Some(need) = unknown.filter(|need| !need.candidates.is_empty()) {
             let name = &need.needed;
             let guests = list(&need.candidates);

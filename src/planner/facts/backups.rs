@@ -2,4 +2,3 @@
 
 pub mod backup_needs;
 pub mod backup_resume;
-pub mod job_storages;

@@ -6,4 +6,5 @@ pub mod originals;
 pub mod own_rule;
 pub mod pci_mappings;
 pub mod pve_settings;
+pub mod start_at_boot;
 pub mod state_storage;

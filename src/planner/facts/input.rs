@@ -1,11 +1,12 @@
 //! The input of every rule, and what is worked out from it once in each turn.
 
-pub mod dependencies;
 pub mod foreign_backups;
+pub mod graph;
 pub(crate) mod guest_phase;
 pub mod guest_storages;
 pub mod host_mounts;
 pub mod identity;
+mod job_storages;
 pub(crate) mod later_backups;
 pub mod server_lookups;
 pub mod storage_links;

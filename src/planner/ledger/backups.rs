@@ -224,9 +224,13 @@ impl Backups {
 
     /// Whether `job` has backed up the guests of `host`, and that host has not been in use since.
     pub fn is_up_to_date(&self, host: &HostName, job: &str) -> bool {
+        self.wakes.is_up_to_date(host, job) && !self.runs_on(job, host)
+    }
+
+    /// Whether a task of `job` is running on `host`.
+    pub fn runs_on(&self, job: &str, host: &HostName) -> bool {
         let running = self.running.values().filter(|backup| backup.host == *host);
-        self.wakes.is_up_to_date(host, job)
-            && running.flat_map(|backup| self.runs_of(backup)).all(|(id, _)| id != job)
+        running.flat_map(|backup| self.runs_of(backup)).any(|(id, _)| id == job)
     }
 
     /// The hosts that the jobs need, by the storage that they write to.
@@ -289,9 +293,7 @@ impl Backups {
 
     /// Whether `job` is about to begin or runs on `host`.
     pub fn is_in_progress(&self, job: &BackupJob, host: &HostName, now: Timestamp) -> bool {
-        let running = self.running.values().filter(|backup| backup.host == *host);
-        self.awaited(now).any(|(due, _)| due.id == job.id)
-            || running.flat_map(|backup| self.runs_of(backup)).any(|(id, _)| id == job.id)
+        self.awaited(now).any(|(due, _)| due.id == job.id) || self.runs_on(&job.id, host)
     }
 
     /// Every run that is due or in progress, as the policies' windows need them. `spared_by` names

@@ -1,17 +1,12 @@
 //! Storages that a machine or a host serves. A host or guest that needs such a storage gives its
 //! server a reason to be on.
 //!
-//! A storage is needed by the guests that use it, and by a host that has mounted it without PVE. If
-//! the policy names it for a machine, a host that boots needs it too: its guests may use it in a way
-//! that PVE cannot see.
-//!
-//! The hooks of a machine may disable its storage while it sleeps. PVE does not list a disabled
-//! storage, but the guests that need it still wake its server.
+//! The graph has these needs. This module adds whether their users are on, or are going to be.
 //!
 //! A server that is itself a host of the cluster gets a reason only until it is up and those guests
 //! run. After that the inhibitors keep it on. A lasting reason would draw guests to it, and might
-//! end just when they have moved. A guest that serves a storage is needed by the same guests
-//! (`dependencies`), and is kept running by the same checks.
+//! end just when they have moved. A guest that serves a storage is started by
+//! `plan/guests/needs.rs`.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -23,21 +18,19 @@ use spot_model::{HostName, Question, RunState};
 use super::desired::DesiredState;
 use super::reason::{GuestScope, Reason, ReasonSource, wake_blocks};
 use crate::facts::backups::backup_resume::jobs_of;
+use crate::facts::guests::start_at_boot::is_started_by_boot;
 use crate::facts::guests::state_storage::starts_at_boot;
-use crate::facts::input::storage_links::ServedStorage;
+use crate::facts::input::graph::{Edge, User};
 use crate::facts::input::storage_servers::{Server, Source};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::boot_order::is_started_by_boot;
 use crate::facts::windows::timed;
 use crate::facts::{Facts, Guest};
 use crate::ledger::Experience;
 
 /// A host unmounts its storages after it has left the cluster.
 const MAX_UNMOUNT_TIME: Duration = Duration::from_secs(120);
-/// PVE has started the guests of a host within this time after its boot.
-const MAX_STARTUP_TIME: Duration = Duration::from_secs(900);
 
 /// Says whether a stopped guest that should run will use its storages while its host is on for its
 /// present reasons.
@@ -50,15 +43,8 @@ pub fn reasons(
     hosts: &BTreeMap<HostName, DesiredState>,
     will_use: WillUse<'_>,
 ) -> Vec<Reason> {
-    let mut reasons: Vec<Reason> = facts
-        .links
-        .served_by(server)
-        .iter()
-        .filter_map(|storage| {
-            reason_to_serve(facts, server, storage, hosts.get(storage.host), will_use)
-        })
-        .chain(undone_sleep(facts, server))
-        .collect();
+    let mut reasons = for_users(facts, server, hosts, will_use);
+    reasons.extend(undone_sleep(facts, server));
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
     }
@@ -81,162 +67,143 @@ fn undone_sleep(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
     facts.open_windows(machine).iter().any(|window| window.for_backups)
-        || facts
-            .links
-            .served_by(machine)
-            .iter()
-            .any(|storage| reason_to_serve(facts, machine, storage, None, &|_| false).is_some())
+        || !for_users(facts, machine, &BTreeMap::new(), &|_| false).is_empty()
 }
 
-/// The reason that one host's use of a storage gives its server. `user` is the desired state of
-/// that host.
-fn reason_to_serve(
+/// One reason for each storage of `server` and each host that needs it now.
+fn for_users(
     facts: &Facts<'_>,
     server: &HostName,
-    storage: &ServedStorage<'_>,
-    user: Option<&DesiredState>,
+    hosts: &BTreeMap<HostName, DesiredState>,
     will_use: WillUse<'_>,
-) -> Option<Reason> {
-    let host = storage.host;
-    let reasons: &[Reason] = match user {
-        Some(user) if user.left_alone.is_none() => &user.reasons,
-        Some(_) | None => &[],
-    };
-    let wanted_since = wanted_since(facts, host, reasons);
-    let since = needed_since(facts, server, host, wanted_since)?;
+) -> Vec<Reason> {
+    let mut edges: Vec<_> =
+        facts.graph.edges_to(&Server::Host(server.clone())).filter(|edge| edge.wakes()).collect();
+    // The need of a host explains more than that of a guest, and a certain one more than a guess.
+    edges
+        .sort_by_key(|edge| (&edge.from, &edge.storage, edge.user != User::Host, !edge.is_certain));
 
-    let is_machine = facts.seen.is_machine(server);
-    let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
-    if is_needed_by_host(facts, server, storage, wanted_since.is_some()) {
-        let text = coded!(REASONS, "storage", user = host, storage = storage.name);
-        return Some(Reason::new(source, text, since));
+    let mut reasons = Vec::new();
+    for of_host in edges.chunk_by(|one, next| one.from == next.from) {
+        let host = &of_host[0].from;
+        let own_reasons: &[Reason] = match hosts.get(host) {
+            Some(desired) if desired.left_alone.is_none() => &desired.reasons,
+            Some(_) | None => &[],
+        };
+        let wanted_since = wanted_since(facts, host, own_reasons);
+        let Some(since) = needed_since(facts, server, host, wanted_since) else { continue };
+
+        let is_wanted = wanted_since.is_some();
+        let user = UsingHost { facts, host, server, own_reasons, is_wanted, since, will_use };
+        for of_storage in of_host.chunk_by(|one, next| one.storage == next.storage) {
+            reasons.extend(of_storage.iter().find_map(|edge| user.reason_for(edge)));
+        }
     }
-
-    let guest = facts
-        .guests_on(host)
-        .filter(|guest| facts.storages_of(*guest).is_some_and(|known| known.needs(&storage.name)))
-        .find(|guest| {
-            let is_due = || {
-                (wanted_since.is_some() || is_on(facts, host))
-                    && timed::should_run(facts, *guest)
-                    && will_use(*guest)
-            };
-            guest_needs_server(facts, *guest, server, storage, reasons, wanted_since, is_due)
-        });
-    let Some(guest) = guest else {
-        let guest = facts
-            .guests_on(host)
-            .find(|guest| is_machine && may_need(facts, *guest, storage, wanted_since.is_some()))?;
-        let text = coded!(
-            REASONS,
-            "storage/maybe",
-            guest = guest.vmid,
-            user = host,
-            storage = storage.name
-        );
-        return Some(Reason::new(source, text, since));
-    };
-
-    // A request for the guest is new demand, however long its host has been on.
-    let since = reasons
-        .iter()
-        .filter(|reason| reason.guests == GuestScope::Only(guest.vmid))
-        .map(|request| request.since)
-        .fold(since, Timestamp::max);
-    let text =
-        coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
-    let guests =
-        if storage.source == Source::Experience { GuestScope::All } else { GuestScope::None };
-    Some(Reason { guests, ..Reason::new(source, text, since) })
+    reasons
 }
 
-/// Whether the host of `storage` gives `server` a reason, whatever its guests use.
-fn is_needed_by_host(
-    facts: &Facts<'_>,
-    server: &HostName,
-    storage: &ServedStorage<'_>,
-    is_host_wanted: bool,
-) -> bool {
-    if !facts.seen.is_machine(server) {
-        let both_are_on = facts.seen.is_member(server) && is_on(facts, storage.host);
-        return storage.is_always_needed && is_host_wanted && !both_are_on;
-    }
-    storage.is_always_needed
-        || (storage.is_declared_for_guests()
-            && storage.is_enabled
-            && may_be_booting(facts, storage.host))
+/// A host that is on or is going to be, and a `server` that it or its guests need.
+struct UsingHost<'u> {
+    facts: &'u Facts<'u>,
+    host: &'u HostName,
+    server: &'u HostName,
+    own_reasons: &'u [Reason],
+    is_wanted: bool,
+    since: Timestamp,
+    will_use: WillUse<'u>,
 }
 
-/// Whether `guest` may need the `storage` of a machine, without being known to: it runs and its
-/// configuration cannot be read, or its host is about to boot and then starts it or backs it up.
-///
-/// A running guest that was only not asked about yet does not count. Otherwise each start of the
-/// service would wake the server. The inhibitors wait for its configuration.
-fn may_need(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    storage: &ServedStorage<'_>,
-    is_host_wanted: bool,
-) -> bool {
-    let config = facts.seen.storage_configs().and_then(|configs| configs.get(&storage.name));
-    let is_for_disks =
-        storage.is_declared_for_guests() || config.is_some_and(|config| config.content.holds_disks);
-    if is_on(facts, &guest.host) {
-        // PVE does not answer for a guest that is being hibernated or moved.
-        return is_for_disks
-            && guest.phase.is_running()
-            && facts.seen.gap(&Question::Guest(guest.vmid)).is_some()
-            && !facts.ledger.has_request_for(guest.vmid);
+impl UsingHost<'_> {
+    fn reason_for(&self, edge: &Edge) -> Option<Reason> {
+        let UsingHost { facts, host: user, server, since, .. } = *self;
+        let storage = edge.storage_name();
+        let is_machine = facts.seen.is_machine(server);
+        let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
+
+        let Some(guest) = edge.guest().and_then(|vmid| facts.guest(vmid)) else {
+            let both_are_on = facts.seen.is_member(server) && is_on(facts, user);
+            let is_needed = is_machine || (self.is_wanted && !both_are_on);
+            let text = || coded!(REASONS, "storage", user, storage);
+            return is_needed.then(|| Reason::new(source, text(), since));
+        };
+        if !edge.is_certain {
+            let text = || coded!(REASONS, "storage/maybe", guest = guest.vmid, user, storage);
+            let is_needed = is_machine && self.is_worth_a_guess(guest);
+            return is_needed.then(|| Reason::new(source, text(), since));
+        }
+        if !self.needs_server_now(guest, storage) {
+            return None;
+        }
+
+        // A request for the guest is new demand, however long its host has been on.
+        let since = self.requests_for(guest).map(|request| request.since).fold(since, Ord::max);
+        let text = coded!(REASONS, "storage/guest", guest = guest.vmid, user, storage);
+        let guests =
+            if self.is_by_experience(storage) { GuestScope::All } else { GuestScope::None };
+        Some(Reason { guests, ..Reason::new(source, text, since) })
     }
 
-    // The journal has the network cards of every guest whose configuration was ever read.
-    let was_never_read =
-        facts.seen.guest_facts(guest.vmid).is_none() && guest.record.macs.is_empty();
-    let may_use_it = match facts.storages_of(guest) {
-        Some(known) => known.for_start.contains(storage.name.as_str()),
-        None => storage.is_declared_for_guests() || (is_for_disks && was_never_read),
-    };
-    let will_be_used = || {
-        starts_at_boot(facts, guest)
-            || timed::should_run(facts, guest)
-            || jobs_of(facts, guest).next().is_some()
-    };
-    is_host_wanted && may_use_it && will_be_used()
-}
+    /// Whether a machine is woken for a `guest` that may need it: that runs and its configuration
+    /// cannot be read, or its host is about to boot and then starts it or backs it up.
+    ///
+    /// A running guest that was only not asked about yet does not count. Otherwise each start of the
+    /// service would wake the machine. The inhibitors wait for its configuration.
+    fn is_worth_a_guess(&self, guest: Guest<'_>) -> bool {
+        let facts = self.facts;
+        if is_on(facts, self.host) {
+            // PVE does not answer for a guest that is being hibernated or moved.
+            return guest.phase.is_running()
+                && facts.seen.gap(&Question::Guest(guest.vmid)).is_some()
+                && !facts.ledger.has_request_for(guest.vmid);
+        }
 
-/// Whether a guest with a disk on a storage of `server` is a reason for that server now.
-/// `host_reasons` and `host_wanted_since` describe the guest's own host, and `is_due` says whether
-/// `spot` starts the guest or PVE backs it up.
-fn guest_needs_server(
-    facts: &Facts<'_>,
-    guest: Guest<'_>,
-    server: &HostName,
-    storage: &ServedStorage<'_>,
-    host_reasons: &[Reason],
-    host_wanted_since: Option<Timestamp>,
-    is_due: impl Fn() -> bool,
-) -> bool {
-    // A machine stays on for as long as the guest may be running.
-    if facts.seen.is_machine(server) && guest.status.may_run() {
-        return true;
+        self.is_wanted
+            && (starts_at_boot(facts, guest)
+                || timed::should_run(facts, guest)
+                || jobs_of(facts, guest).next().is_some())
     }
-    // A host of the cluster is only woken for a running guest. Then the inhibitors keep it on.
-    if is_on(facts, &guest.host) && guest.status == RunState::Running {
-        let awaits_guests = storage.source == Source::Experience && !is_active(facts, storage);
-        return !facts.seen.is_member(server) || awaits_guests;
-    }
-    if host_wanted_since.is_some() && is_started_by_boot(facts, guest) {
-        return true;
-    }
-    // Somebody has asked for this very guest.
-    host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) || is_due()
-}
 
-fn is_active(facts: &Facts<'_>, storage: &ServedStorage<'_>) -> bool {
-    let mut listed = facts.seen.storages.iter();
-    listed.any(|listed| {
-        listed.name == storage.name && listed.host == *storage.host && listed.available
-    })
+    /// Whether a `guest` that has a `storage` of the server runs, or is going to.
+    fn needs_server_now(&self, guest: Guest<'_>, storage: &str) -> bool {
+        let UsingHost { facts, host, server, is_wanted, .. } = *self;
+        // A machine stays on for as long as the guest may be running, or its host unmounts.
+        if facts.seen.is_machine(server) && guest.status.may_run() {
+            let may_be_in_use =
+                is_on(facts, server) && (is_on(facts, host) || unmounts(facts, host));
+            if may_be_in_use || guest.status != RunState::Unknown || guest.record.runs().is_some() {
+                return true;
+            }
+        }
+        // A host of the cluster is only woken for a running guest. Then the inhibitors keep it on.
+        if is_on(facts, host) && guest.status == RunState::Running {
+            let awaits_guests = self.is_by_experience(storage) && !self.is_active(storage);
+            return !facts.seen.is_member(server) || awaits_guests;
+        }
+
+        let is_due = || {
+            (is_wanted || is_on(facts, host))
+                && timed::should_run(facts, guest)
+                && (self.will_use)(guest)
+        };
+        (is_wanted && is_started_by_boot(facts, guest))
+            || self.requests_for(guest).next().is_some()
+            || is_due()
+    }
+
+    fn requests_for(&self, guest: Guest<'_>) -> impl Iterator<Item = &Reason> {
+        let scope = GuestScope::Only(guest.vmid);
+        self.own_reasons.iter().filter(move |reason| reason.guests == scope)
+    }
+
+    /// Whether the real server of `storage` may be any guest of the server.
+    fn is_by_experience(&self, storage: &str) -> bool {
+        self.facts.storage_servers.of(storage).any(|found| found.source == Source::Experience)
+    }
+
+    fn is_active(&self, storage: &str) -> bool {
+        let mut listed = self.facts.seen.storages.iter();
+        listed.any(|listed| listed.name == storage && listed.host == *self.host && listed.available)
+    }
 }
 
 /// Since when `host` has had these `reasons`; `None` if it has none, or is left off in spite of
@@ -276,15 +243,12 @@ pub(crate) fn needed_since(
         return came_up.or(record.since).or(wanted_since);
     }
 
-    let unmounts = record.since.is_some_and(|left| facts.now < left + MAX_UNMOUNT_TIME);
     // A host that unmounts keeps a server on, but wakes none.
-    if unmounts && is_on(facts, server) { wanted_since.or(record.came_up) } else { wanted_since }
+    let keeps_it_on = unmounts(facts, host) && is_on(facts, server);
+    if keeps_it_on { wanted_since.or(record.came_up) } else { wanted_since }
 }
 
-/// Whether PVE may still start guests of `host` by itself.
-fn may_be_booting(facts: &Facts<'_>, host: &HostName) -> bool {
-    let record = facts.ledger.host(host);
-    let reported = facts.seen.hosts.get(host).and_then(|observed| observed.up_since(facts.now));
-    let booted = reported.or(record.booted).or(record.since);
-    !is_on(facts, host) || booted.is_none_or(|booted| facts.now < booted + MAX_STARTUP_TIME)
+/// Whether a host that is not on has left the cluster only a moment ago.
+fn unmounts(facts: &Facts<'_>, host: &HostName) -> bool {
+    facts.ledger.host(host).since.is_some_and(|left| facts.now < left + MAX_UNMOUNT_TIME)
 }

@@ -16,7 +16,7 @@ use crate::facts::input::foreign_backups::ForeignBackups;
 use crate::facts::leases::active_with_ends;
 use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::{Facts, Guest};
-use crate::ledger::{Lease, OffBooking, Wants};
+use crate::ledger::{Lease, OffBooking, Server, Wants};
 use crate::plan::hosts::ahead::lead_times;
 use crate::plan::outlook::own_hours::without;
 use crate::plan::{Ending, Plan, VoteOutlook};
@@ -381,9 +381,9 @@ impl Preview<'_> {
         let storages = self.storages();
         let depends = |guest: &Guest<'_>| {
             let mut disks = guest.facts(facts.seen).into_iter().flat_map(|config| &config.needed);
-            let needed = facts.dependencies.transitive_needs_of(guest.vmid);
+            let mut needed = facts.graph.all_needs_of(guest.vmid);
             disks.any(|storage| storages.contains(&storage))
-                || needed.into_iter().any(|needed| self.is_down_with_host(needed))
+                || needed.any(|needed| self.is_down_with_host(needed))
         };
 
         let users = facts.guests().filter(|guest| guest.host != *host).filter(depends);
@@ -466,11 +466,14 @@ impl Preview<'_> {
 
     /// The storages that the host serves, itself or by a guest.
     fn storages(&self) -> Vec<&String> {
-        let by_host = self.facts.storage_servers.on_host(self.host).map(|found| &found.storage);
-        let by_guests =
-            self.facts.dependencies.servers().filter(|(_, guest)| self.is_down_with_host(*guest));
+        let Preview { facts, host, .. } = *self;
+        let is_down = |server: &Server| match server {
+            Server::Host(_) => true,
+            Server::Guest(vmid) => self.is_down_with_host(*vmid),
+        };
 
-        by_host.chain(by_guests.map(|(name, _)| name)).collect()
+        let served = facts.storage_servers.at(facts.seen, host);
+        served.filter(|found| is_down(&found.server)).map(|found| &found.storage).collect()
     }
 
     /// Whether a guest is on the host, and will not migrate away before it sleeps.

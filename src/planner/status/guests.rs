@@ -15,7 +15,7 @@ use super::night::CarrierView;
 use crate::detect::really_runs;
 use crate::facts::GuestPhase;
 use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
-use crate::facts::input::dependencies::Dependencies;
+use crate::facts::input::graph::Graph;
 use crate::facts::input::storage_servers::StorageServers;
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::reports::never_idle::NeverIdle;
@@ -347,11 +347,11 @@ fn with_needs(
 ) -> Vec<GuestView> {
     let Some(policy) = policy else { return guests };
     let servers = StorageServers::find(Some(policy), seen, ledger);
-    let dependencies = Dependencies::with(policy, seen, ledger, &servers);
+    let graph = Graph::with(policy, seen, ledger, &servers);
 
     for guest in &mut guests {
-        guest.needs = dependencies.needs_of(guest.vmid).collect();
-        guest.needed_by = dependencies
+        guest.needs = graph.needs_of(guest.vmid).collect();
+        guest.needed_by = graph
             .users_of(guest.vmid)
             .filter(|user| ledger.guest(*user).runs().is_some())
             .collect();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use spot_model::{HostName, Mode, Observation, Vmid};
-use spot_planner::facts::input::dependencies::Dependencies;
+use spot_planner::facts::input::graph::Graph;
 use spot_planner::ledger::{Lease, LeaseOrigin, Ledger, Pause, StopCause};
 
 #[derive(Default)]
@@ -16,7 +16,7 @@ pub(super) struct Commanded {
 pub(super) fn commanded(
     seen: &Observation,
     ledger: &Ledger,
-    dependencies: &Dependencies,
+    graph: &Graph,
     mode: Mode,
     now: Timestamp,
 ) -> Commanded {
@@ -35,11 +35,8 @@ pub(super) fn commanded(
     }
 
     // A request for a guest includes the guests that it needs, and a wake of their hosts.
-    let needed: Vec<Vmid> = commanded
-        .guests
-        .iter()
-        .flat_map(|guest| dependencies.transitive_needs_of(*guest))
-        .collect();
+    let needed: Vec<Vmid> =
+        commanded.guests.iter().flat_map(|guest| graph.all_needs_of(*guest)).collect();
     let their_hosts = needed.iter().filter_map(|vmid| Some(&seen.guests.get(vmid)?.host));
     commanded.hosts.extend(their_hosts.filter(|host| !seen.is_member(host)).cloned());
     commanded.guests.extend(needed);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use spot_model::{Observation, ObservedGuest, Tier, Vmid};
-use spot_planner::facts::input::dependencies::Dependencies;
+use spot_planner::facts::input::graph::Graph;
 use spot_planner::ledger::{GuestState, LeaseOrigin, Ledger};
 use spot_policy::{GuestRule, GuestTraits, OrElse, Otherwise, Policy};
 
@@ -21,7 +21,7 @@ pub(super) fn guest_bounds(
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
-    dependencies: &Dependencies,
+    graph: &Graph,
     now: Timestamp,
 ) -> GuestBounds {
     let mut bounds = GuestBounds::default();
@@ -43,7 +43,7 @@ pub(super) fn guest_bounds(
     }
 
     bounds.may_stop.extend(with_off_condition(policy, seen, ledger, OffConditions::All));
-    bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, dependencies, now));
+    bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, graph, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
     bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
@@ -69,7 +69,7 @@ pub(super) fn guest_bounds(
 
     bounds
         .may_start
-        .extend(dependencies.all_needed().filter(|vmid| !was_stopped_by_others(*vmid, ledger)));
+        .extend(graph.all_needed().filter(|vmid| !was_stopped_by_others(*vmid, ledger)));
     bounds
 }
 
@@ -80,12 +80,12 @@ pub(super) fn stopped_by_command(
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
-    dependencies: &Dependencies,
+    graph: &Graph,
     now: Timestamp,
 ) -> Vec<Vmid> {
     let is_needed = |guest: Vmid| {
-        dependencies.users_of(guest).any(|user| ledger.guest(user).runs().is_some())
-            || dependencies.servers().any(|(_, server)| server == guest)
+        graph.users_of(guest).any(|user| ledger.guest(user).runs().is_some())
+            || graph.serving_guests().contains(&guest)
     };
     let always_runs = |guest: Vmid| {
         let host = seen.guests.get(&guest).and_then(|guest| policy.host(&guest.host));

@@ -178,8 +178,8 @@ fn the_gate_lets_a_command_stop_only_an_unneeded_guest_that_was_started_on_reque
         record.stop_request =
             Some(StopRequest { by: "anna".into(), since: at(hour), returns: false });
 
-        let dependencies = Dependencies::of(&policy, &seen, &ledger);
-        let found = guests::guest_bounds(&policy, &seen, &ledger, &dependencies, at(12));
+        let graph = Graph::of(&policy, &seen, &ledger);
+        let found = guests::guest_bounds(&policy, &seen, &ledger, &graph, at(12));
         assert_eq!(found.may_stop.contains(&Vmid(200)), may_stop, "{rule} at {hour}");
     }
 }

@@ -118,7 +118,7 @@ impl CommandContext<'_> {
         });
 
         if !runs && let Some(facts) = self.facts() {
-            let needed = list(facts.dependencies.needs_of(vmid));
+            let needed = list(facts.graph.needs_of(vmid));
             if !needed.is_empty() {
                 accepted.sentences.push(text!(REPLIES, "guest/needs", guest = vmid, needed));
             }

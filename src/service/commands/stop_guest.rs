@@ -71,7 +71,7 @@ impl CommandContext<'_> {
         let vmid = guest.vmid;
         let users = list(
             facts
-                .dependencies
+                .graph
                 .users_of(vmid)
                 .filter(|user| self.ledger.guest(*user).runs().is_some())
                 .map(|user| format!("guest {user}")),

@@ -14,7 +14,6 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, list, phrase};
 use spot_model::{HostName, Observation, ObservedStorage, ReportedStatus};
-use spot_planner::facts::backups::job_storages::{hosts_with_task, needed_on};
 use spot_planner::facts::guests::own_rule::place_of_rule;
 use spot_planner::facts::input::storage_servers::{Server, is_on_network};
 use spot_planner::facts::priority::outage;
@@ -312,8 +311,8 @@ fn is_needed_for_backup(facts: &Facts<'_>, storage: &str) -> bool {
             facts.seen.is_member(host)
                 || facts.next_opening(host).is_some_and(|window| window.opening.opens <= at)
         };
-        let mut hosts = hosts_with_task(facts, job).filter(is_on);
-        hosts.any(|host| needed_on(facts, job, host).contains(storage))
+        let mut hosts = facts.links.hosts_with_task(job).filter(is_on);
+        hosts.any(|host| facts.links.is_needed_by(storage, job, host))
     })
 }
 

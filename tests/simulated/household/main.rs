@@ -20,6 +20,7 @@ mod inbox;
 mod judge;
 mod life;
 mod members;
+mod needs;
 mod noisy;
 mod owner;
 mod periods;
@@ -72,6 +73,9 @@ fn main() {
         ),
         Trial::test("households lose no disk to an undeclared server", move || {
             undeclared::no_guest_loses_its_disk(chosen_seeds(), days(2, 5), threads)
+        }),
+        Trial::test("households with random needs get them met", move || {
+            needs::are_met(chosen_seeds(), days(2, 3), threads)
         }),
         Trial::test("a lost backup fails a fixed seed", verdict::a_lost_backup_fails_a_fixed_seed),
         Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use spot_model::{BackupJob, HostName, Vmid};
 
 use super::backup_resume::{is_hibernated_by_spot, jobs_of};
-use super::job_storages::{covered_on, hosts_with_task, needed_on, read_for, targets};
+use crate::facts::input::graph::Edge;
 use crate::facts::input::storage_servers::Source;
 use crate::facts::{Facts, Guest};
 
@@ -20,42 +20,23 @@ const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 
 /// The guests that serve a storage which `job` uses.
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
-    if facts.dependencies.servers().next().is_none() {
-        return Vec::new();
-    }
-
-    let targets = targets(facts, job);
-    let covered: Vec<_> = hosts_with_task(facts, job)
-        .flat_map(|host| covered_on(facts, job, host))
-        .map(|guest| (guest, read_for(facts, job, guest)))
-        .collect();
-
     // The configurations on a sleeping host cannot be read, so any guest that went to sleep beside
     // the server may have a disk there.
-    let is_read = |server: Guest<'_>, storage: &str| {
-        covered.iter().filter(|(guest, _)| guest.vmid != server.vmid).any(
-            |(guest, read)| match read {
-                Some(storages) => storages.contains(storage),
-                None => guest.host == server.host && guest.record.should_run(),
-            },
-        )
+    let is_likely = |edge: &&Edge| {
+        let should_run = edge.guest().is_some_and(|vmid| facts.ledger.guest(vmid).should_run());
+        edge.is_certain || (!edge.joins_hosts() && should_run)
     };
 
-    facts
-        .dependencies
-        .servers()
-        .filter_map(|(storage, vmid)| {
-            let server = facts.guest(vmid)?;
-            (targets.contains(storage.as_str()) || is_read(server, storage)).then_some(server)
-        })
-        .collect()
+    let edges = facts.graph.edges_of_job(job).iter().filter(is_likely);
+    let servers: BTreeSet<Vmid> = edges.filter_map(Edge::serving_guest).collect();
+    servers.into_iter().filter_map(|vmid| facts.guest(vmid)).collect()
 }
 
 /// The guests of `host`, if `job` needs a storage that was seen to fail when they stopped. Any of
 /// them may be its server.
 pub fn possible_servers<'a>(facts: &Facts<'a>, job: &BackupJob, host: &HostName) -> Vec<Guest<'a>> {
     let is_needed = |storage: &str| {
-        hosts_with_task(facts, job).any(|user| needed_on(facts, job, user).contains(storage))
+        facts.graph.edges_of_job(job).iter().any(|edge| edge.is_certain && edge.is_for(storage))
     };
     let mut served = facts.storage_servers.on_host(host);
     if served.any(|found| found.source == Source::Experience && is_needed(&found.storage)) {
@@ -117,10 +98,8 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
 pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
     let mut guests = guests_to_start(facts, host, policy);
     let servers = servers_on(facts, host, policy);
-    for server in servers.iter().filter(|server| server.record.runs().is_some()) {
-        guests.insert(server.vmid);
-        guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
-    }
+    let running = servers.iter().filter(|server| server.record.runs().is_some());
+    guests.extend(facts.graph.with_needs(running.map(|server| server.vmid)));
     guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none_or(|run| run.host == *host));
 
     let will_be_hibernated = |guest: Guest<'_>| {
@@ -164,7 +143,7 @@ fn until_jobs_can_run(
     mut guests: BTreeSet<Vmid>,
     resumed: &[Vmid],
 ) -> Duration {
-    let needed = resumed.iter().flat_map(|vmid| facts.dependencies.transitive_needs_of(*vmid));
+    let needed = resumed.iter().flat_map(|vmid| facts.graph.all_needs_of(*vmid));
     guests
         .extend(needed.filter(|vmid| facts.guest(*vmid).is_some_and(|guest| guest.host == *host)));
 
@@ -201,12 +180,8 @@ pub fn all_starts_take(facts: &Facts<'_>, host: &HostName, policy: &str) -> Dura
 /// The servers of a policy that are to be started, and the guests that they need.
 fn guests_to_start(facts: &Facts<'_>, host: &HostName, policy: &str) -> BTreeSet<Vmid> {
     let servers = servers_on(facts, host, policy);
-    let mut guests: BTreeSet<Vmid> = BTreeSet::new();
-    for server in servers.iter().filter(|server| server.record.should_run()) {
-        guests.insert(server.vmid);
-        guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
-    }
-    guests
+    let stopped = servers.iter().filter(|server| server.record.should_run());
+    facts.graph.with_needs(stopped.map(|server| server.vmid))
 }
 
 /// How long it takes to start these guests, one after the other.

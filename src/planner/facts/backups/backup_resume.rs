@@ -134,9 +134,8 @@ fn unavailable_need(
     };
 
     facts
-        .dependencies
-        .transitive_needs_of(user.vmid)
-        .into_iter()
+        .graph
+        .all_needs_of(user.vmid)
         .filter_map(|vmid| facts.guest(vmid))
         .filter(|needed| needed.record.runs().is_none())
         .find(|needed| {

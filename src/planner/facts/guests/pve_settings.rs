@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use spot_model::{GuestConfiguration, GuestKind, HostName, Observation, Vmid};
 
-use crate::facts::input::dependencies::Dependencies;
+use crate::facts::input::graph::Graph;
 
 /// The proposed `up=` of a needed guest that has none: a NAS takes about this long to boot.
 const PROPOSED_DELAY_SECONDS: u32 = 60;
@@ -22,18 +22,14 @@ pub struct StartupChange {
 
 /// What must be set so that PVE, as a host boots, starts each guest after those that it needs on
 /// that host. Guests in a circle, and those whose configuration is unknown, are left out.
-pub fn startup_changes(dependencies: &Dependencies, seen: &Observation) -> Vec<StartupChange> {
-    let depends_on_a_circle = |user: Vmid| {
-        dependencies
-            .transitive_needs_of(user)
-            .iter()
-            .any(|needed| dependencies.is_in_circle(*needed))
-    };
-    let at_boot = dependencies.all_users().filter(|user| {
+pub fn startup_changes(graph: &Graph, seen: &Observation) -> Vec<StartupChange> {
+    let depends_on_a_circle =
+        |user: Vmid| graph.all_needs_of(user).any(|needed| graph.is_in_circle(needed));
+    let at_boot = graph.all_users().filter(|user| {
         seen.guest_facts(*user).is_some_and(|config| config.onboot) && !depends_on_a_circle(*user)
     });
 
-    let mut proposal = StartupProposal { dependencies, seen, orders: BTreeMap::new() };
+    let mut proposal = StartupProposal { graph, seen, orders: BTreeMap::new() };
     for user in at_boot {
         let earliest = proposal.earliest_order(user);
         let order = seen.guest_facts(user).and_then(|config| config.startup_order);
@@ -47,7 +43,7 @@ pub fn startup_changes(dependencies: &Dependencies, seen: &Observation) -> Vec<S
 }
 
 struct StartupProposal<'a> {
-    dependencies: &'a Dependencies,
+    graph: &'a Graph,
     seen: &'a Observation,
     /// The order of each guest that needs one.
     orders: BTreeMap<Vmid, u32>,
@@ -56,11 +52,11 @@ struct StartupProposal<'a> {
 impl StartupProposal<'_> {
     /// The lowest order that lets `user` start after all that it needs, which get theirs too.
     fn earliest_order(&mut self, user: Vmid) -> u32 {
-        let StartupProposal { dependencies, seen, .. } = *self;
+        let StartupProposal { graph, seen, .. } = *self;
         let host = seen.guests.get(&user).map(|guest| &guest.host);
 
         let mut earliest = 0;
-        for needed in dependencies.needs_of(user) {
+        for needed in graph.needs_of(user) {
             if seen.guests.get(&needed).map(|guest| &guest.host) != host {
                 continue;
             }
@@ -83,7 +79,7 @@ impl StartupProposal<'_> {
             return None;
         }
 
-        let is_needed = self.dependencies.users_of(guest).next().is_some();
+        let is_needed = self.graph.users_of(guest).next().is_some();
         let up_seconds = config.startup_seconds.or(is_needed.then_some(PROPOSED_DELAY_SECONDS));
         let command = set_startup(guest, observed.kind, config, order, up_seconds);
         Some(StartupChange { guest, host: observed.host.clone(), order, up_seconds, command })
@@ -136,8 +132,8 @@ guests: [{ match: { vmid: 101 }, needs: 100 }, { match: { vmid: 102 }, needs: 10
             seen.answers.insert(Question::Guest(vmid), StampedAnswer { asked, answer });
         }
 
-        let dependencies = Dependencies::of(&policy, &seen, &Ledger::default());
-        startup_changes(&dependencies, &seen).into_iter().map(|change| change.command).collect()
+        let graph = Graph::of(&policy, &seen, &Ledger::default());
+        startup_changes(&graph, &seen).into_iter().map(|change| change.command).collect()
     }
 
     #[test]

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use spot_model::{BackupJob, BackupRun, HostName, Observation, ObservedStorage};
 use spot_policy::Policy;
 
-use super::dependencies::Dependencies;
+use super::graph::Graph;
 use super::storage_servers::StorageServers;
 use super::upkeep_runs::UpkeepRun;
 use crate::ledger::Ledger;
@@ -59,9 +59,9 @@ impl<'a> ForeignBackups<'a> {
             return BTreeSet::new();
         }
 
-        let dependencies = Dependencies::with(self.policy, self.seen, self.ledger, &servers);
+        let graph = Graph::with(self.policy, self.seen, self.ledger, &servers);
         hosts.retain(|host| {
-            servers.on_host(host).next().is_none() && !self.may_run_a_server(host, &dependencies)
+            servers.on_host(host).next().is_none() && !self.may_run_a_server(host, &graph)
         });
         hosts
     }
@@ -111,12 +111,10 @@ impl<'a> ForeignBackups<'a> {
     }
 
     /// Whether a guest that serves any storage, or that such a guest needs, may be on `host`.
-    fn may_run_a_server(self, host: &HostName, dependencies: &Dependencies) -> bool {
-        dependencies
-            .servers()
-            .flat_map(|(_, server)| {
-                [server].into_iter().chain(dependencies.transitive_needs_of(server))
-            })
+    fn may_run_a_server(self, host: &HostName, graph: &Graph) -> bool {
+        graph
+            .with_needs(graph.serving_guests())
+            .into_iter()
             .any(|vmid| self.seen.guests.get(&vmid).is_none_or(|guest| guest.host == *host))
     }
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{GuestConfiguration, GuestKind, Observation, Vmid};
+use spot_model::{GuestConfiguration, GuestKind, Observation, RunState, Vmid};
 
 use super::host_mounts::MountPoints;
 use crate::ledger::Ledger;
@@ -30,7 +30,7 @@ impl<'a> GuestStorages<'a> {
         vmid: Vmid,
     ) -> Option<GuestStorages<'a>> {
         let guest = seen.guests.get(&vmid)?;
-        let is_running = guest.status.may_run() || ledger.guest(vmid).runs().is_some();
+        let is_running = GuestStorages::is_running(seen, ledger, vmid);
 
         let Some(config) = seen.guest_facts(vmid) else {
             let for_start = names(&ledger.start_needs.get(&vmid)?.storages);
@@ -68,24 +68,16 @@ impl<'a> GuestStorages<'a> {
     pub fn for_backup(&self, stops: bool) -> BTreeSet<&'a str> {
         match &self.backed_up {
             Some(volumes) => volumes.clone(),
-            None if stops => self.for_start.clone(),
-            None => self.needed().collect(),
+            None if stops || !self.is_running => self.for_start.clone(),
+            None => &self.for_start & &self.in_use,
         }
     }
 
-    /// The storages whose servers are started for it now. Once it runs, its CD-ROM images are not
-    /// among them.
-    pub fn needed(&self) -> impl Iterator<Item = &'a str> {
-        self.for_start.iter().copied().filter(|name| !self.is_running || self.in_use.contains(name))
-    }
-
-    pub fn needs(&self, storage: &str) -> bool {
-        self.needed().any(|name| name == storage)
-    }
-
-    /// The storages whose servers must not be stopped under it now.
-    pub fn protected(&self) -> &BTreeSet<&'a str> {
-        if self.is_running { &self.in_use } else { &self.for_start }
+    /// PVE reports no status for the guests of a host that is off, so the journal counts for those.
+    pub(super) fn is_running(seen: &Observation, ledger: &Ledger, vmid: Vmid) -> bool {
+        let status = seen.guests.get(&vmid).map(|guest| &guest.status);
+        status.is_some_and(|status| status.may_run() && *status != RunState::Unknown)
+            || ledger.guest(vmid).runs().is_some()
     }
 }
 

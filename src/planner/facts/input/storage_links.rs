@@ -1,12 +1,11 @@
-//! Which guests and hosts use which storage. Nearly every stage asks this, so it is worked out once
-//! in a turn.
+//! Which guests and hosts have which storage. The graph joins this with the servers.
 //!
 //! PVE mounts a storage of type `nfs` or `cifs` on every host that has it. But it checks the
 //! connection before it touches such a mount, so one that nobody uses keeps no server on.
 
 use std::collections::BTreeMap;
 
-use spot_model::{HostName, NetworkMount, Observation, ObservedStorage, Tier, Vmid};
+use spot_model::{HostName, NetworkMount, Observation, ObservedStorage, Vmid};
 use spot_policy::{HostSettings, Policy};
 
 use super::guest_storages::GuestStorages;
@@ -14,8 +13,9 @@ use super::host_mounts::{self, MountPoints};
 use super::storage_servers::{Server, Source, StorageServer, StorageServers};
 use crate::ledger::Ledger;
 
-#[derive(Default)]
 pub struct StorageLinks<'a> {
+    pub(super) seen: &'a Observation,
+    pub(super) ledger: &'a Ledger,
     guests: BTreeMap<Vmid, GuestStorages<'a>>,
     mount_points: BTreeMap<&'a HostName, MountPoints<'a>>,
     /// The [`host_mounts`], by their source.
@@ -27,8 +27,8 @@ pub struct StorageLinks<'a> {
 #[derive(Clone, Copy)]
 struct HostMount<'a> {
     host: &'a HostName,
-    /// The host needs the server whenever it is on, because its own programs may use the mount.
-    is_always_needed: bool,
+    /// The host's own programs may use it at any time.
+    is_lasting: bool,
 }
 
 /// A storage for guests on one of the hosts that get it from its server.
@@ -39,8 +39,8 @@ pub struct ServedStorage<'a> {
     pub source: Source,
     /// If not, the `after_on` hooks of its server are expected to enable it.
     pub is_enabled: bool,
-    /// Its host needs the server whenever it is on, whatever its guests use.
-    pub is_always_needed: bool,
+    /// It is a storage of type `nfs` or `cifs`.
+    pub is_file_share: bool,
 }
 
 impl ServedStorage<'_> {
@@ -57,7 +57,14 @@ impl<'a> StorageLinks<'a> {
         ledger: &'a Ledger,
         servers: &StorageServers,
     ) -> StorageLinks<'a> {
-        let mut links = StorageLinks::default();
+        let mut links = StorageLinks {
+            seen,
+            ledger,
+            guests: BTreeMap::new(),
+            mount_points: BTreeMap::new(),
+            mounts: BTreeMap::new(),
+            served: BTreeMap::new(),
+        };
         for (vmid, guest) in &seen.guests {
             let mounts = links
                 .mount_points
@@ -72,12 +79,8 @@ impl<'a> StorageLinks<'a> {
         }
 
         for (host, mount) in host_mounts::all(seen, ledger) {
-            let is_always_needed = !links.is_used_on_demand(seen, host, mount);
-            links
-                .mounts
-                .entry(&mount.source)
-                .or_default()
-                .push(HostMount { host, is_always_needed });
+            let is_lasting = !links.is_used_on_demand(seen, host, mount);
+            links.mounts.entry(&mount.source).or_default().push(HostMount { host, is_lasting });
         }
 
         let mut listed: BTreeMap<&str, Vec<&ObservedStorage>> = BTreeMap::new();
@@ -132,7 +135,7 @@ impl<'a> StorageLinks<'a> {
             host,
             source: found.source.clone(),
             is_enabled: true,
-            is_always_needed: false,
+            is_file_share: false,
         };
 
         let mut served = Vec::new();
@@ -141,18 +144,9 @@ impl<'a> StorageLinks<'a> {
             served.extend(hosts.map(|host| ServedStorage { is_enabled: false, ..on(host) }));
         }
         for listed in listed.iter().copied() {
-            let storage = on(&listed.host);
-            // The owner of such a machine expects it to come and go with the hosts that sleep.
-            let is_always_needed = seen.is_machine(server)
-                && storage.is_declared_for_guests()
-                && is_mounted(listed)
-                && policy.host(&listed.host).is_some_and(|settings| settings.tier != Tier::Low)
-                && !has_hooks;
-            served.push(ServedStorage { is_always_needed, ..storage });
+            served.push(ServedStorage { is_file_share: is_mounted(listed), ..on(&listed.host) });
         }
-        for HostMount { host, is_always_needed } in self.mounts_of(&found.storage) {
-            served.push(ServedStorage { is_always_needed, ..on(host) });
-        }
+        served.extend(self.hosts_that_mount(&found.storage).map(on));
         served
     }
 
@@ -164,6 +158,11 @@ impl<'a> StorageLinks<'a> {
     /// The storages for guests that a host or machine serves, once for each other host that has them.
     pub fn served_by(&self, server: &HostName) -> &[ServedStorage<'a>] {
         self.served.get(server).map_or(&[], Vec::as_slice)
+    }
+
+    /// The same for all hosts and machines, each storage with its server.
+    pub fn all_served(&self) -> impl Iterator<Item = (&HostName, &ServedStorage<'a>)> {
+        self.served.iter().flat_map(|(server, all)| all.iter().map(move |one| (server, one)))
     }
 
     /// The network mounts of `host` on which `path` lies.
@@ -179,12 +178,28 @@ impl<'a> StorageLinks<'a> {
         self.mounts_of(storage).map(|mount| mount.host)
     }
 
-    /// Those of them that need its server whenever they are on.
-    pub fn hosts_that_always_need<'s>(
-        &'s self,
-        storage: &str,
-    ) -> impl Iterator<Item = &'a HostName> + use<'a, 's> {
-        self.mounts_of(storage).filter(|mount| mount.is_always_needed).map(|mount| mount.host)
+    /// The mounts whose servers are needed whenever their hosts are on: each host with a source.
+    pub(super) fn lasting_mounts(&self) -> impl Iterator<Item = (&'a HostName, &'a str)> {
+        self.mounts.iter().flat_map(|(source, mounts)| {
+            mounts.iter().filter(|mount| mount.is_lasting).map(|mount| (mount.host, *source))
+        })
+    }
+
+    /// Whether a guest on `host` could use `storage`.
+    pub fn is_available_to(&self, storage: &str, host: &HostName) -> bool {
+        match self.seen.storage_configs().and_then(|configs| configs.get(storage)) {
+            Some(config) => config.is_for(host),
+            None => {
+                let mut mounting = self.hosts_that_mount(storage).peekable();
+                mounting.peek().is_none() || mounting.any(|other| other == host)
+            }
+        }
+    }
+
+    /// Whether PVE lists `storage` for `host`, or that host has mounted it.
+    pub(super) fn is_on(&self, storage: &str, host: &HostName) -> bool {
+        self.seen.storages.iter().any(|listed| listed.name == storage && listed.host == *host)
+            || self.hosts_that_mount(storage).any(|other| other == host)
     }
 
     fn mounts_of<'s>(&'s self, storage: &str) -> impl Iterator<Item = HostMount<'a>> + use<'a, 's> {
@@ -193,7 +208,7 @@ impl<'a> StorageLinks<'a> {
 }
 
 /// Whether hooks may disable a storage before its server sleeps, and enable it again afterwards.
-fn may_switch_storages(settings: &HostSettings) -> bool {
+pub(super) fn may_switch_storages(settings: &HostSettings) -> bool {
     !settings.before_off.is_empty() && !settings.after_on.is_empty()
 }
 

@@ -12,8 +12,8 @@ use spot_model::{
 use spot_policy::calendar::Opening;
 use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, ScheduledWindow};
 
-use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
+use super::graph::Graph;
 use super::guest_storages::GuestStorages;
 use super::storage_links::StorageLinks;
 use super::storage_servers::StorageServers;
@@ -32,7 +32,7 @@ pub struct Facts<'a> {
     pub backups: Vec<BackupRun>,
     /// How early each host is woken for a window.
     pub leads: BTreeMap<HostName, Duration>,
-    pub dependencies: Dependencies,
+    pub graph: Graph,
     pub storage_servers: StorageServers,
     pub links: StorageLinks<'a>,
     /// The open and the next windows of each host in the policy, kept because they are read many
@@ -243,7 +243,7 @@ impl<'a> Facts<'a> {
 
         let leads = BTreeMap::new();
         let links = StorageLinks::new(policy, seen, ledger, &storage_servers);
-        let dependencies = Dependencies::over(policy, seen, ledger, &storage_servers, &links);
+        let graph = Graph::over(policy, seen, ledger, &storage_servers, &links);
         Facts {
             policy,
             seen,
@@ -251,7 +251,7 @@ impl<'a> Facts<'a> {
             now,
             backups,
             leads,
-            dependencies,
+            graph,
             storage_servers,
             links,
             windows,

@@ -158,6 +158,6 @@ fn looks_startable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.rule.is_some_and(|rule| rule.knock || rule.preemptible || !rule.serves.is_empty())
         || guest.has_schedule()
         || guest.record.should_run()
-        || ctx.dependencies.users_of(meant).next().is_some()
+        || ctx.graph.users_of(meant).next().is_some()
         || has_door(ctx, meant)
 }

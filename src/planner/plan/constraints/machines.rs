@@ -9,9 +9,10 @@ use spot_policy::Inhibitor;
 use super::needs::is_running;
 use super::server_search;
 use crate::facts::backups::backup_resume::jobs_of;
+use crate::facts::input::graph::Kind;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
-use crate::facts::storages::served::served_by_guest;
+use crate::facts::storages::served_by_guest;
 use crate::facts::{Blocked, GuestPhase, PlanResult, blocked};
 use crate::plan::context::PlanContext;
 use crate::reasons::DesiredState;
@@ -75,10 +76,8 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
         ctx.state(machine).is_known_not_to_serve() || ctx.ledger.host(machine).prepares_sleep()
     };
 
-    ctx.policy
-        .hosts()
-        .keys()
-        .flat_map(|server| ctx.links.served_by(server).iter().map(move |storage| (server, storage)))
+    ctx.links
+        .all_served()
         .filter(|(server, storage)| {
             let is_mount = ctx.links.hosts_that_mount(&storage.name).next().is_some();
             !storage.is_enabled || ((ctx.seen.is_machine(server) || is_mount) && is_asleep(server))
@@ -91,13 +90,19 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
 pub fn ask(ctx: &PlanContext<'_>) {
     server_search::ask(ctx);
 
-    let served_by_machines = ctx
-        .seen
-        .machines
-        .keys()
-        .filter(|machine| ctx.may_sleep(machine))
-        .flat_map(|machine| ctx.links.served_by(machine))
-        .filter(|storage| !storage.is_always_needed);
+    let served_by_machines =
+        ctx.seen.machines.keys().filter(|machine| ctx.may_sleep(machine)).flat_map(|machine| {
+            let is_needed_anyway = move |host: &HostName| {
+                let mut edges = ctx.graph.edges_into(machine);
+                edges.any(|edge| {
+                    edge.from == *host && matches!(edge.kind, Kind::Mount | Kind::Share)
+                })
+            };
+            ctx.links
+                .served_by(machine)
+                .iter()
+                .filter(move |storage| !is_needed_anyway(storage.host))
+        });
     let served_by_absent_hosts = ctx
         .policy
         .hosts()

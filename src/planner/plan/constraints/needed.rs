@@ -12,17 +12,18 @@ use spot_messages::phrase;
 use spot_model::{HostName, ObservedTask, Question, TaskKind, Vmid};
 
 use super::inhibit::backups::covers_guests_of;
-use super::inhibit::served::{hosts_that_need_mount, storage_user, storages_are_read};
+use super::inhibit::served::{
+    hosts_backing_up_with, mounts_in_use, storage_user, storages_are_read,
+};
 use super::inhibit::tasks::hosts_with_restore;
 use super::out_of_reach::may_be_running;
 use super::rules::running_tasks;
-use crate::facts::backups::job_storages::hosts_backing_up_with;
 use crate::facts::guests::obstacle::uses_hardware_of_host;
 use crate::facts::input::host_mounts;
 use crate::facts::input::storage_servers::is_pbs;
 use crate::facts::priority::outage;
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
-use crate::ledger::RunningBackup;
+use crate::ledger::{RunningBackup, Server};
 use crate::plan::context::PlanContext;
 
 /// Why a guest is to be interrupted.
@@ -54,7 +55,7 @@ pub fn is_unneeded(
 ) -> PlanResult {
     let mut users = active_users(ctx, guest.vmid).peekable();
     // Among guests that need each other in a circle, none can stop before the others.
-    let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
+    let in_circle = users.peek().is_some() && ctx.graph.is_in_circle(guest.vmid);
     if let Some(user) = users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
         // Called only to read the configuration of `user` again now and then: if its disks move to
         // another storage, it may no longer need `guest`.
@@ -71,7 +72,7 @@ pub fn is_unneeded(
     }
 
     // This comes last, because it waits for the configurations of all other running guests.
-    let known_users: BTreeSet<_> = ctx.dependencies.users_of(guest.vmid).collect();
+    let known_users: BTreeSet<_> = ctx.graph.users_of(guest.vmid).collect();
     let others: Vec<_> = ctx.guests().filter(|other| !known_users.contains(&other.vmid)).collect();
     disk_user(ctx, guest, &others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
 }
@@ -124,9 +125,12 @@ pub fn remedy_for_need(ctx: &PlanContext<'_>, server: Guest<'_>, user: Vmid) -> 
 }
 
 /// A storage of `server` that `user` uses.
-fn used_storage<'c>(ctx: &'c PlanContext<'_>, server: Guest<'_>, user: Vmid) -> Option<&'c String> {
-    let used = ctx.storages_of(ctx.guest(user)?)?;
-    ctx.storage_servers.in_guest(server.vmid).find(|name| used.in_use.contains(name.as_str()))
+fn used_storage<'c>(ctx: &'c PlanContext<'_>, server: Guest<'_>, user: Vmid) -> Option<&'c str> {
+    ctx.graph
+        .edges_of(user)
+        .filter(|edge| edge.is_certain && edge.kind.effects().orders_stop)
+        .filter(|edge| edge.serving_guest() == Some(server.vmid))
+        .find_map(|edge| edge.storage.as_deref())
 }
 
 /// Waits for the storages of PVE, and for the network cards of `guest` if it may be a server that
@@ -169,7 +173,7 @@ pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<It
         ctx.is_stopped_for_test(user)
             && ctx.guest(needed).is_some_and(|server| server.host != user.host)
     };
-    ctx.dependencies.users_of(needed).filter_map(|vmid| ctx.guest(vmid)).filter(move |user| {
+    ctx.graph.users_of(needed).filter_map(|vmid| ctx.guest(vmid)).filter(move |user| {
         may_be_running(ctx, *user)
             || ctx.needs.about_to_start.contains(&user.vmid)
             || is_back_soon(*user)
@@ -293,24 +297,20 @@ fn is_unmounted(
         return Ok(());
     }
 
-    let mounts = mounts_in_use(ctx, server);
-    let Some((storage, by)) = mounts.iter().find(|(_, by)| !goes_first(Dependent::Host(by))) else {
+    let mut mounts = mounts_in_use(ctx, &Server::Guest(server.vmid));
+    let Some(mount) = mounts.find(|mount| !goes_first(Dependent::Host(&mount.from))) else {
         return Ok(());
     };
+
+    let (storage, by) = (mount.storage_name(), &mount.from);
     let blocked = still_needed(server, interruption, phrase!(CAUSES, "needed/mount", storage, by))
         .remedy(phrase!(CAUSES, "remedy/mount", storage, by));
     if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.lasting() }
 }
 
-/// The shares of `server` that other hosts need now, each with such a host.
-pub fn mounts_in_use<'c>(
-    ctx: &'c PlanContext<'_>,
-    server: Guest<'_>,
-) -> Vec<(&'c String, &'c HostName)> {
-    let with_hosts = |storage: &'c String| {
-        hosts_that_need_mount(ctx, &server.host, storage).into_iter().map(move |by| (storage, by))
-    };
-    ctx.storage_servers.in_guest(server.vmid).flat_map(with_hosts).collect()
+/// Whether another host needs a share of `server` now.
+pub fn is_mounted(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
+    mounts_in_use(ctx, &Server::Guest(server.vmid)).next().is_some()
 }
 
 /// Whether a guest or a storage of `host` may be needed on another one of `hosts`.
@@ -320,16 +320,16 @@ pub fn is_needed_by_others(
     hosts: &BTreeSet<HostName>,
 ) -> bool {
     let is_on_another = |user: Guest<'_>| user.host != *host && hosts.contains(&user.host);
-    let has_needed_guest = ctx.running_on(host).any(|guest| {
-        !mounts_in_use(ctx, guest).is_empty() || active_users(ctx, guest.vmid).any(is_on_another)
-    });
+    let has_needed_guest = ctx
+        .running_on(host)
+        .any(|guest| is_mounted(ctx, guest) || active_users(ctx, guest.vmid).any(is_on_another));
 
-    let is_used = |storage: &str| {
-        let mut users =
-            ctx.guests().filter(|user| is_on_another(*user) && may_be_running(ctx, *user));
-        users.any(|user| ctx.storages_of(user).is_some_and(|used| used.in_use.contains(storage)))
-    };
-    has_needed_guest || ctx.storage_servers.on_host(host).any(|found| is_used(&found.storage))
+    let mut users = ctx
+        .graph
+        .edges_to(&Server::Host(host.clone()))
+        .filter(|edge| edge.is_certain && edge.kind.effects().orders_stop)
+        .filter_map(|edge| ctx.guest(edge.guest()?));
+    has_needed_guest || users.any(|user| is_on_another(user) && may_be_running(ctx, user))
 }
 
 /// `why` continues a sentence about the guest: `is needed by guest 141`.

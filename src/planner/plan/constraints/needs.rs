@@ -7,15 +7,15 @@ use spot_messages::{BlockCode, Text, list, phrase, text};
 use spot_model::{HostName, Observation, Question, TaskKind};
 use spot_policy::{Condition, NeededGuest, Policy};
 
-use super::needed::{is_being_stopped, serves_disks};
+use super::needed::is_being_stopped;
 use super::rules::{guest_waits_block, recent_failure};
 use crate::facts::guests::originals::original_of;
-use crate::facts::input::dependencies::UnknownNeed;
+use crate::facts::input::graph::UnknownNeed;
 use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::served_by_guest;
+use crate::facts::storages::served_by_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult, blocked};
 use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
@@ -44,14 +44,14 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
         return guest_waits_block(user.vmid, &user.host, why).remedy(remedy).temporary();
     }
 
-    ctx.dependencies
+    ctx.graph
         .needs_of(user.vmid)
         .filter_map(|vmid| ctx.guest(vmid))
         .try_for_each(|needed| is_ready(ctx, needed, user))?;
     possible_servers_are_ready(ctx, user)
 }
 
-/// A guest whose configuration cannot be read may have a disk on any storage that a guest serves.
+/// A guest whose configuration cannot be read waits for every guest that it may need.
 fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
     let configuration = Question::Guest(user.vmid);
     if ctx.seen.answers.get(&configuration).is_none_or(|read| read.answer.is_ok()) {
@@ -59,10 +59,10 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
     }
 
     let Some(server) = ctx
-        .dependencies
-        .servers()
-        .filter_map(|(_, vmid)| ctx.guest(vmid))
-        .filter(|server| server.vmid != user.vmid && serves_disks(ctx, *server))
+        .graph
+        .edges_of(user.vmid)
+        .filter(|edge| !edge.is_certain)
+        .filter_map(|edge| ctx.guest(edge.serving_guest()?))
         .find(|server| is_ready(ctx, *server, user).is_err())
     else {
         return Ok(());
@@ -78,12 +78,12 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
 pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     let guest = user.vmid;
     let host = &user.host;
-    if facts.dependencies.is_in_circle(guest) {
-        let guests = list(facts.dependencies.circle_of(guest));
+    if facts.graph.is_in_circle(guest) {
+        let guests = list(facts.graph.circle_of(guest));
         return Some(blocked!("needs_circle", guests).guest(guest).host(host));
     }
 
-    let UnknownNeed { needed, candidates } = facts.dependencies.unknown_needs().get(&guest)?;
+    let UnknownNeed { needed, candidates } = facts.graph.unknown_needs().get(&guest)?;
     let fault = if !candidates.is_empty() {
         blocked!("needs_unknown/ambiguous", guest, needed, guests = list(candidates))
     } else if names_a_host(facts.policy, facts.seen, needed) {
@@ -113,10 +113,7 @@ pub fn is_batch_work(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// The first guest that `user` needs, itself or through others, and that `spot` leaves stopped.
 pub fn first_left_stopped(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<LeftStopped> {
-    ctx.dependencies
-        .transitive_needs_of(user.vmid)
-        .into_iter()
-        .find_map(|vmid| left_stopped(ctx, ctx.guest(vmid)?, user))
+    ctx.graph.all_needs_of(user.vmid).find_map(|vmid| left_stopped(ctx, ctx.guest(vmid)?, user))
 }
 
 /// Why `spot` does not start `needed` for `user`, or does not keep it running for it.

@@ -12,9 +12,9 @@ use spot_model::{HostName, Vmid};
 
 use super::needs::{READINESS_CHECKED_EVERY, READY_TIMEOUT, missing_for_readiness};
 use super::rules::recent_failure;
+use crate::facts::guests::start_at_boot::is_started_by_boot;
 use crate::facts::input::storage_servers::{Server, host_of};
-use crate::facts::storages::boot_order::{awaited_by, is_started_by_boot};
-use crate::facts::storages::served::served_by_guest;
+use crate::facts::storages::served_by_guest;
 use crate::facts::{Guest, PlanResult, blocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
@@ -30,10 +30,11 @@ pub fn servers_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredSt
 
     // A machine may be woken for a guest that `spot` starts, or whose disks are not known.
     let machines = ctx.seen.machines.keys().filter(|machine| {
-        ctx.links.served_by(machine).iter().any(|storage| storage.host == host)
+        ctx.graph.edges_into(machine).any(|edge| edge.from == *host)
             && ctx.reasons(machine).iter().any(|reason| reason.code == ReasonCode::Storage)
     });
-    let mut servers = awaited_by(ctx, host).into_iter().chain(machines.cloned().map(Server::Host));
+    let mut servers =
+        ctx.graph.awaited_by(host).cloned().chain(machines.cloned().map(Server::Host));
     let Some(server) = servers.find(|server| is_on_its_way(ctx, server)) else { return Ok(()) };
 
     let until = host_of(ctx.seen, &server).and_then(|first| {

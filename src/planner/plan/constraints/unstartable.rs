@@ -27,7 +27,7 @@ pub fn why_unstartable(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
 }
 
 fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
-    let vmid = facts.dependencies.transitive_needs_of(user.vmid).into_iter().find(|vmid| {
+    let vmid = facts.graph.all_needs_of(user.vmid).find(|vmid| {
         facts.guest(*vmid).is_some_and(|needed| was_stopped_manually(facts, needed, user))
     })?;
     let why = phrase!(CAUSES, "needs/stopped", needed = vmid);

@@ -2,7 +2,7 @@
 
 use super::{preempt, start};
 use crate::facts::backups::backup_resume::jobs_of;
-use crate::facts::storages::boot_order::is_started_by_boot;
+use crate::facts::guests::start_at_boot::is_started_by_boot;
 use crate::facts::{Guest, GuestPhase};
 use crate::plan::constraints::needs::is_batch_work;
 use crate::plan::context::PlanContext;

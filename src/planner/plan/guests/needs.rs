@@ -19,7 +19,6 @@ use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::windows::timed;
 use crate::facts::{Guest, blocked};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
@@ -39,8 +38,7 @@ use crate::reasons::{Reason, ReasonSource, storage};
 /// Notes the guests that are started for others, and gives their hosts a reason to be on. Those
 /// hosts may start further guests with needs, so this is repeated until nothing is new.
 pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
-    let users: Vec<_> =
-        draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
+    let users: Vec<_> = draft.graph.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
 
     let for_backups = needed_for_backups(&draft.context());
     if !for_backups.is_empty() {
@@ -97,13 +95,14 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
     let ctx = &draft.context();
     let mut reasons = Vec::new();
     let mut servers = Vec::new();
-    for server in ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid)) {
+    for server in ctx.graph.serving_guests().into_iter().filter_map(|vmid| ctx.guest(vmid)) {
         let host = &server.host;
         if !server.record.should_run() || !may_start_as_server(ctx, server) {
             continue;
         }
 
-        for (storage, user) in mounts_of_guest(ctx, server) {
+        for mount in ctx.graph.mounts_of(server.vmid) {
+            let (user, storage) = (&mount.from, mount.storage_name());
             let Some(since) = storage::wanted_since(ctx, user, ctx.reasons(user)) else { continue };
             if pause_against(ctx, host, Wish::demand(since)).is_none() {
                 let text = coded!(REASONS, "storage", user, storage);
@@ -171,9 +170,8 @@ fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 
 /// The guests that `user` needs, itself or through others, which do not run and may be started.
 fn stopped_needs<'a>(ctx: &PlanContext<'a>, user: Guest<'_>) -> Vec<Guest<'a>> {
-    ctx.dependencies
-        .transitive_needs_of(user.vmid)
-        .into_iter()
+    ctx.graph
+        .all_needs_of(user.vmid)
         .filter_map(|vmid| ctx.guest(vmid))
         .filter(|needed| !is_running(ctx, *needed) || needed.status.is_suspended())
         .filter(|needed| {
@@ -219,7 +217,7 @@ fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
         return StageOutput::default();
     }
 
-    let unknown = ctx.dependencies.unknown_needs().keys().filter_map(|vmid| ctx.guest(*vmid));
+    let unknown = ctx.graph.unknown_needs().keys().filter_map(|vmid| ctx.guest(*vmid));
     let faults = users.iter().copied().chain(unknown).filter_map(|user| fault_of_needs(ctx, user));
     let deprived = users
         .iter()

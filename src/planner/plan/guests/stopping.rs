@@ -151,12 +151,9 @@ fn highest_order(ctx: &PlanContext<'_>, guests: impl Iterator<Item = Vmid>) -> u
 }
 
 fn needs_others(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
-    ctx.dependencies.needs_of(vmid).next().is_some()
-        || ctx.dependencies.unknown_needs().contains_key(&vmid)
-        || ctx
-            .dependencies
-            .servers()
-            .any(|(_, server)| ctx.dependencies.users_of(server).any(|user| user == vmid))
+    let mut edges = ctx.graph.edges_of(vmid);
+    edges.any(|edge| edge.is_certain && edge.keeps_on() && edge.serving_guest().is_some())
+        || ctx.graph.unknown_needs().contains_key(&vmid)
 }
 
 fn uses_network_storage(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {

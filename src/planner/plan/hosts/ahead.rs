@@ -26,7 +26,6 @@ use crate::facts::power_cycle::hook_time;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::pauses;
-use crate::facts::storages::boot_order::awaited_by;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, ExpectedWake, HookRecord, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
@@ -157,7 +156,7 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
         let delay = guest.facts(facts.seen).and_then(|config| config.startup_seconds).unwrap_or(0);
         Some(boot.unwrap_or_default() + Duration::from_secs(delay.into()).max(SERVER_BOOT_TIME))
     };
-    awaited_by(facts, host).iter().filter_map(time_until_ready).max().unwrap_or_default()
+    facts.graph.awaited_by(host).filter_map(time_until_ready).max().unwrap_or_default()
 }
 
 /// The expected time from the wake of a host until it can be used. Its hooks may have to unlock or

@@ -3,15 +3,11 @@
 //! A mount from fstab does not keep such a server on. But a host that loses the mount while it shuts
 //! down may lose what it has not written yet, and waits for minutes to unmount it.
 
-use std::collections::BTreeSet;
-
 use spot_model::HostName;
 
 use crate::facts::priority::outage;
-use crate::facts::storages::boot_order::hosts_before;
 use crate::facts::{Blocked, PlanResult, blocked};
 use crate::plan::constraints::inhibit::must_go_off;
-use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::context::PlanContext;
 
 /// Blocks while a host that needs `server` is still on, but is going off or was sent off.
@@ -26,7 +22,8 @@ pub fn is_next(ctx: &PlanContext<'_>, server: &HostName) -> PlanResult {
     }
 
     let mut others = ctx.desired.keys().filter(|host| *host != server);
-    let Some(user) = others.find(|host| is_to_go_off(ctx, host) && goes_before(ctx, host, server))
+    let Some(user) =
+        others.find(|host| is_to_go_off(ctx, host) && ctx.graph.goes_off_before(host, server))
     else {
         return Ok(());
     };
@@ -49,11 +46,4 @@ fn is_to_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         && !ctx.wanted(host)
         && !ctx.left_alone(host)
         && (must_go_off(ctx, host) || ctx.ledger.has_begun_power_off(host))
-}
-
-/// Whether `user` needs `server`. Hosts that need each other do not wait for each other.
-fn goes_before(ctx: &PlanContext<'_>, user: &HostName, server: &HostName) -> bool {
-    hosts_before(ctx, user).contains(server)
-        && !hosts_before(ctx, server).contains(user)
-        && !is_needed_by_others(ctx, user, &BTreeSet::from([server.clone()]))
 }

@@ -22,7 +22,6 @@ use crate::facts::hosts::ways::{TEST_WAKE_TIMEOUT, test_stops_waiting_at, usable
 use crate::facts::hosts::{readiness, sender};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::boot_order::hosts_before;
 use crate::facts::{Facts, PlanResult, blocked};
 use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::servers_first::servers_first;
@@ -49,11 +48,7 @@ pub fn wake(draft: &mut PlanDraft<'_>) -> WakeOutput {
 
     // Servers come first, because hosts wait for them.
     let mut hosts: Vec<_> = draft.policy.hosts().iter().collect();
-    hosts.sort_by_cached_key(|(host, _)| {
-        let mut before = hosts_before(draft, host);
-        before.remove(*host);
-        (!draft.seen.is_machine(host), before.len())
-    });
+    hosts.sort_by_key(|(host, _)| (!draft.seen.is_machine(host), draft.graph.rank_at_boot(host)));
     wakes.order = hosts.iter().map(|(host, _)| (*host).clone()).collect();
 
     for (host, settings) in hosts {

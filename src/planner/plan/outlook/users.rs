@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use spot_model::HostName;
 
 use crate::facts::Guest;
+use crate::facts::input::graph::{Edge, Kind, When};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
-use crate::facts::storages::served::mounts_served_at;
+use crate::ledger::Server;
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::constraints::needed::is_needed_by_others;
 use crate::plan::context::PlanContext;
@@ -40,7 +41,10 @@ impl User {
         let is_overruled = pause_against(ctx, server, Wish::demand(since)).is_some();
         let is_cut_off = is_overruled
             && must_go_off(ctx, server)
-            && mounts_served_at(ctx, server).any(|(_, by)| by == host)
+            && ctx
+                .graph
+                .edges_into(server)
+                .any(|edge| edge.from == *host && edge.kind.effects().yields)
             && !is_needed_by_others(ctx, server, &BTreeSet::from([host.clone()]));
         User { host: host.clone(), certain: need, possible: need, is_overruled, is_cut_off }
     }
@@ -51,7 +55,7 @@ pub(super) fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<User> {
     let all_hosts = |_: &HostName| true;
     let has_needed_guest = kept_for_others(ctx, server, &all_hosts).is_some()
         && kept_for_others(ctx, server, &only_always_on).is_none();
-    if !has_needed_guest && ctx.storage_servers.on_host(server).next().is_none() {
+    if !has_needed_guest && ctx.graph.edges_to(&Server::Host(server.clone())).next().is_none() {
         return Vec::new();
     }
 
@@ -71,42 +75,39 @@ pub(super) fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<User> {
 }
 
 fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -> User {
-    let is_machine = ctx.seen.is_machine(server);
-    let mut user = User::new(ctx, server, host, Need::Nothing);
+    let edges = || ctx.graph.edges_to(&Server::Host(server.clone()));
+    let need = |is_so| if is_so { Need::Wakes } else { Need::Nothing };
 
-    for storage in ctx.links.served_by(server).iter().filter(|storage| storage.host == host) {
-        let name = storage.name.as_str();
-        let runs = |guest: &Guest<'_>| guest.record.is_in_service();
-        let is_certain_user = |guest: Guest<'_>| {
-            let has_disk = ctx
-                .storages_of(guest)
-                .is_some_and(|known| known.for_start.contains(name) && known.in_use.contains(name));
-            runs(&guest) && !guest.has_schedule() && has_disk
-        };
-        let is_possible_user = |guest: Guest<'_>| {
-            let may_start = guest.has_schedule() || !ctx.seen.is_member(&guest.host);
-            let may_need_it = ctx.storages_of(guest).is_none_or(|known| {
-                let starts_again = may_start || !ctx.is_always_on(&guest.host);
-                known.in_use.contains(name) || (starts_again && known.for_start.contains(name))
-            });
-            (may_start || runs(&guest)) && may_run_on(ctx, guest, host, server) && may_need_it
-        };
+    let is_certain = edges().any(|edge| edge.from == *host && is_certain_need(ctx, edge));
+    let is_possible = is_certain || edges().any(|edge| is_possible_need(ctx, edge, host));
+    User { possible: need(is_possible), ..User::new(ctx, server, host, need(is_certain)) }
+}
 
-        if storage.is_always_needed || ctx.guests_on(host).any(is_certain_user) {
-            return User { certain: Need::Wakes, possible: Need::Wakes, ..user };
-        }
-        let boots_with_it =
-            is_machine && storage.is_declared_for_guests() && !ctx.is_always_on(host);
-        if boots_with_it || ctx.guests().any(is_possible_user) {
-            user.possible = Need::Wakes;
-        }
-    }
-    user
+/// Whether the server is on whenever the host of the user is.
+fn is_certain_need(ctx: &PlanContext<'_>, edge: &Edge) -> bool {
+    let runs_with_host = |guest: Guest<'_>| guest.record.is_in_service() && !guest.has_schedule();
+    edge.is_certain
+        && edge.kind.effects().wakes == When::Always
+        && edge.guest().and_then(|vmid| ctx.guest(vmid)).is_none_or(runs_with_host)
+}
+
+/// Whether the server may be on at some time at which `host` is.
+fn is_possible_need(ctx: &PlanContext<'_>, edge: &Edge, host: &HostName) -> bool {
+    let Some(guest) = edge.guest().and_then(|vmid| ctx.guest(vmid)) else {
+        return edge.from == *host && !ctx.is_always_on(host);
+    };
+
+    let may_start = guest.has_schedule() || !ctx.seen.is_member(&guest.host);
+    let starts_again = may_start || !ctx.is_always_on(&guest.host);
+    (may_start || guest.record.is_in_service())
+        && (edge.kind != Kind::Start || starts_again)
+        && may_run_on(ctx, guest, host, &edge.to)
+        && ctx.links.is_available_to(edge.storage_name(), host)
 }
 
 /// Whether a guest is on `host`, or may be moved there from another host than `server`.
 fn may_run_on(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName, server: &HostName) -> bool {
-    if guest.host == *server {
+    if guest.host == *server || host == server {
         return false;
     }
     let must_leave = || !guest.may_sleep_with_host() && !ctx.is_always_on(&guest.host);

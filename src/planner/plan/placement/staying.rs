@@ -10,7 +10,6 @@ use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
-use crate::facts::storages::served::mounts_of_guest;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::plan::constraints::migratable::may_ever_go;
 use crate::plan::constraints::needed::{remedy_for_need, serves_disks, why_needed};
@@ -58,7 +57,7 @@ pub fn kept_for_others<'a>(
     host: &HostName,
     stays_on: StaysOn<'_>,
 ) -> Option<Guest<'a>> {
-    if ctx.dependencies.is_empty() {
+    if ctx.graph.has_no_needed_guest() {
         return None;
     }
 
@@ -95,8 +94,8 @@ pub fn lasting_need(
     let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
         (why_needed(ctx, needed, user), remedy_for_need(ctx, needed, user))
     } else {
-        let (storage, by) =
-            mounts_of_guest(ctx, needed).into_iter().find(|(_, by)| stays_on(by))?;
+        let mount = ctx.graph.mounts_of(vmid).find(|mount| stays_on(&mount.from))?;
+        let (storage, by) = (mount.storage_name(), &mount.from);
         (phrase!(CAUSES, "needed/mount", storage, by), phrase!(CAUSES, "remedy/mount", storage, by))
     };
     Some(blocked!("obstacle/needed", why).guest(vmid).remedy(remedy))
@@ -105,12 +104,12 @@ pub fn lasting_need(
 /// A guest that goes on running and needs this one, itself or through others that run.
 fn lasting_user(ctx: &PlanContext<'_>, needed: Vmid, stays_on: StaysOn<'_>) -> Option<Vmid> {
     // Most guests have no users, and then nothing needs to be allocated.
-    ctx.dependencies.users_of(needed).next()?;
+    ctx.graph.users_of(needed).next()?;
 
     let mut visited = BTreeSet::from([needed]);
     let mut pending = vec![needed];
     while let Some(next) = pending.pop() {
-        let users = ctx.dependencies.users_of(next).filter(|user| visited.insert(*user));
+        let users = ctx.graph.users_of(next).filter(|user| visited.insert(*user));
         for user in users.filter_map(|user| ctx.guest(user)) {
             if !runs_or_will_start(ctx, user, stays_on) {
                 continue;
@@ -137,14 +136,14 @@ fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>
     };
     let outlasts_sleeps =
         || stays_on(&user.host) || !may_stop(ctx, user) || can_move_to_running_host();
-    ctx.dependencies.is_in_circle(user.vmid) || (!user.has_schedule() && outlasts_sleeps())
+    ctx.graph.is_in_circle(user.vmid) || (!user.has_schedule() && outlasts_sleeps())
 }
 
 /// The running guests that may have a disk on the storage of a guest whose host may sleep. Only
 /// their configurations show whether they need that guest.
 pub fn possible_disk_users(ctx: &PlanContext<'_>) -> Vec<Vmid> {
     let mut on_sleepers = ctx.guests().filter(|guest| !ctx.is_always_on(&guest.host));
-    if ctx.dependencies.is_empty() || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
+    if ctx.graph.has_no_needed_guest() || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
         return Vec::new();
     }
 

@@ -7,7 +7,7 @@ use spot_policy::Policy;
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
-use crate::facts::backups::job_storages::targets;
+use crate::facts::input::graph::{Edge, User};
 use crate::facts::input::upkeep_runs::UpkeepRun;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
@@ -15,32 +15,28 @@ use crate::plan::outlook::own_hours::{OwnReason, own_reasons};
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
 pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
-    let Some(settings) = ctx.policy.host(host) else { return false };
-    let Some(storage) = &job.storage else { return false };
-    if settings.tier == Tier::Low {
-        return false;
-    }
-
-    let is_backup_machine =
-        ctx.policy.is_on_for_backups(host, storage) && ctx.seen.is_machine(host);
-    is_backup_machine || targets(ctx, job).iter().any(|target| goes_with_host(ctx, host, target))
+    ctx.may_sleep(host) && lost_with(ctx, host, job).any(|edge| edge.user == User::Writer)
 }
 
-/// Whether `host` serves `storage`, itself or by a guest that sleeps with it.
-pub(super) fn goes_with_host(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> bool {
-    ctx.storage_servers.is_on_host(host, storage)
-        || servers_of(ctx, storage)
-            .any(|server| server.host == *host && sleeps_with_host(ctx, server))
+/// The certain needs of `job` that `host` serves, itself or by a guest that sleeps with it.
+pub(super) fn lost_with<'c>(
+    ctx: &'c PlanContext<'c>,
+    host: &'c HostName,
+    job: &BackupJob,
+) -> impl Iterator<Item = &'c Edge> + use<'c> {
+    ctx.graph.edges_of_job(job).iter().filter(move |edge| {
+        let server = edge.serving_guest().and_then(|vmid| ctx.guest(vmid));
+        edge.is_certain
+            && edge.to == *host
+            && server.is_none_or(|server| sleeps_with_host(ctx, server))
+    })
 }
 
 pub(super) fn servers_of<'a>(
     ctx: &PlanContext<'a>,
     storage: &str,
 ) -> impl Iterator<Item = Guest<'a>> {
-    ctx.dependencies
-        .servers()
-        .filter(move |(served, _)| *served == storage)
-        .filter_map(|(_, vmid)| ctx.guest(vmid))
+    ctx.graph.guests_serving(storage).iter().filter_map(|vmid| ctx.guest(*vmid))
 }
 
 /// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.

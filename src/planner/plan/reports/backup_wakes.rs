@@ -10,11 +10,9 @@ use spot_messages::ReasonCode;
 use spot_messages::problems::Flag;
 use spot_model::{BackupJob, HostName, Vmid};
 
-use super::backup_hosts::{goes_with_host, servers_of, sleeps_with_host, sleeps_with_storage};
+use super::backup_hosts::{lost_with, sleeps_with_host, sleeps_with_storage};
 use super::repeated_backups::{is_repeated_on, server_off_at_boot};
-use crate::facts::backups::job_storages::{
-    covered_on, hosts_with_task, read_for, targets, written,
-};
+use crate::facts::input::graph::{Edge, Kind, User};
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
 use crate::ledger::backup_wakes::JobNeeds;
@@ -73,11 +71,10 @@ fn own_guests<'a>(
     }
 
     // PVE repeats the run while a server among the guests of the same host is still booting.
-    let own_server = targets(ctx, job)
-        .into_iter()
-        .flat_map(|storage| servers_of(ctx, storage))
-        .find(|server| server.host == *host && sleeps_with_host(ctx, *server))
-        .map(|server| format!("guest {}", server.vmid));
+    let own_server = lost_with(ctx, host, job)
+        .filter(|edge| edge.user == User::Writer)
+        .find_map(Edge::serving_guest)
+        .map(|server| format!("guest {server}"));
     let late_server = own_server.or_else(|| server_off_at_boot(ctx, voters, host, job, at))?;
     Some(BackupNeed::Guests { guests, late_server: Some(late_server) })
 }
@@ -85,35 +82,26 @@ fn own_guests<'a>(
 /// A guest that runs would keep the server of its disks on anyway, and so would a host that always
 /// needs it.
 fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<BackupNeed<'a>> {
-    if ctx.storage_servers.at(ctx.seen, host).next().is_none() {
-        return Vec::new();
-    }
+    let runs = |guest: Guest<'_>| guest.record.runs().is_some() || guest.phase.is_running();
+    let guest_of = |edge: &Edge| ctx.guest(edge.guest()?);
+    let mut accounted_for: BTreeSet<_> = ctx
+        .graph
+        .edges_into(host)
+        .filter(|edge| edge.is_certain && edge.wakes() && edge.kind != Kind::Boot)
+        .filter(|edge| guest_of(edge).is_none_or(runs))
+        .map(|edge| (&edge.from, edge.storage_name()))
+        .collect();
 
     let mut found = Vec::new();
-    for on in hosts_with_task(ctx, job).filter(|on| *on != host) {
-        let runs = |guest: &Guest<'_>| guest.record.runs().is_some() || guest.phase.is_running();
-        let running = ctx.guests_on(on).filter(runs).filter_map(|guest| ctx.storages_of(guest));
-        let mut accounted_for: BTreeSet<&str> = running.flat_map(|known| known.needed()).collect();
-        let always_needed = ctx
-            .links
-            .served_by(host)
-            .iter()
-            .filter(|served| served.host == on && served.is_always_needed);
-        accounted_for.extend(always_needed.map(|served| served.name.as_str()));
-
+    for edge in lost_with(ctx, host, job).filter(|edge| edge.joins_hosts()) {
+        let Some(guest) = guest_of(edge).filter(|guest| !runs(*guest)) else { continue };
         // A guest that should run on a host that is on is about to be started.
-        let stays_stopped = |guest: &Guest<'_>| {
-            !runs(guest)
-                && (!guest.record.should_run()
-                    || !ctx.reasons(on).iter().any(|reason| reason.brings(guest.vmid)))
-        };
-        for guest in covered_on(ctx, job, on).filter(stays_stopped) {
-            for storage in read_for(ctx, job, guest).unwrap_or_default() {
-                if accounted_for.insert(storage) && goes_with_host(ctx, host, storage) {
-                    let storage = storage.to_owned();
-                    found.push(BackupNeed::Disk { storage, guest: guest.vmid, on: on.clone() });
-                }
-            }
+        let is_due = guest.record.should_run()
+            && ctx.reasons(&edge.from).iter().any(|reason| reason.brings(guest.vmid));
+
+        if !is_due && accounted_for.insert((&edge.from, edge.storage_name())) {
+            let storage = edge.storage_name().to_owned();
+            found.push(BackupNeed::Disk { storage, guest: guest.vmid, on: edge.from.clone() });
         }
     }
     found
@@ -136,11 +124,9 @@ fn job_needs(ctx: &PlanContext<'_>, voters: &VoteOutlook, host: &HostName) -> Jo
         for need in needs(ctx, voters, host, job, at) {
             match need {
                 BackupNeed::Storage => {
-                    let writes_there = |user: &&HostName| {
-                        let written = written(ctx, storage, user);
-                        *user != host && written.iter().any(|name| goes_with_host(ctx, host, name))
-                    };
-                    users.extend(hosts_with_task(ctx, job).filter(writes_there).cloned());
+                    let writers = lost_with(ctx, host, job)
+                        .filter(|edge| edge.user == User::Writer && edge.joins_hosts());
+                    users.extend(writers.map(|edge| edge.from.clone()));
                 }
                 BackupNeed::Guests { .. } => users.extend([host.clone()]),
                 BackupNeed::Disk { on, .. } => users.extend([on]),

@@ -11,7 +11,7 @@ use spot_policy::{EvidencePolicy, Policy};
 
 use crate::facts::guests::pve_settings::startup_changes;
 use crate::facts::input::identity::{guest_named, name_of};
-use crate::facts::storages::served::awaits_hook;
+use crate::facts::storages::awaits_hook;
 use crate::facts::usage::activity::use_matters;
 use crate::facts::usage::settings::use_settings;
 use crate::facts::{Blocked, Facts, Guest, blocked};
@@ -109,11 +109,11 @@ pub fn policies_without_job(policy: &Policy, seen: &Observation) -> Vec<Blocked>
 
 /// The storages and start orders of PVE that do not fit `needs` and `serves`.
 pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    if ctx.dependencies.is_empty() {
+    if ctx.graph.has_no_needed_guest() {
         return Vec::new();
     }
 
-    let orders = startup_changes(&ctx.dependencies, ctx.seen).into_iter().map(|change| {
+    let orders = startup_changes(&ctx.graph, ctx.seen).into_iter().map(|change| {
         let guest = change.guest;
         let host = change.host;
         let command = change.command;

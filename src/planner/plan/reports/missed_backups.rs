@@ -23,11 +23,11 @@ use crate::facts::backups::backup_needs::servers_for;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::paused;
-use crate::facts::storages::served::awaits_hook;
+use crate::facts::storages::awaits_hook;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
-use crate::plan::constraints::needed::{active_users, mounts_in_use};
+use crate::plan::constraints::needed::{active_users, is_mounted};
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::StaySource;
 use crate::plan::outlook::VoteOutlook;
@@ -398,9 +398,7 @@ fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
     let guest = servers_for(ctx, job)
         .into_iter()
         .filter(|server| server.record.runs().is_none())
-        .flat_map(|server| {
-            [server.vmid].into_iter().chain(ctx.dependencies.transitive_needs_of(server.vmid))
-        })
+        .flat_map(|server| [server.vmid].into_iter().chain(ctx.graph.all_needs_of(server.vmid)))
         .filter_map(|vmid| ctx.guest(vmid))
         .find(|guest| is_left_off_until(ctx, *guest, at))?
         .vmid;
@@ -477,7 +475,7 @@ fn may_be_started(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
 
 /// Whether other guests or hosts need a `server` now, so that it runs at any hour.
 fn is_needed(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
-    active_users(ctx, server.vmid).next().is_some() || !mounts_in_use(ctx, server).is_empty()
+    active_users(ctx, server.vmid).next().is_some() || is_mounted(ctx, server)
 }
 
 /// Whether neither the policy, nor its vote, nor a person has `host` on for the next run of a job.
@@ -532,8 +530,8 @@ fn with_name(guest: Guest<'_>) -> String {
 #[cfg(test)]
 mod tests {
     use spot_model::{
-        BackupSelection, GuestKind, Moment, Observation, ObservedGuest, ObservedHost, RunState,
-        Vmid,
+        Answer, BackupSelection, GuestKind, Moment, Observation, ObservedGuest, ObservedHost,
+        RunState, StampedAnswer, Vmid,
     };
     use spot_policy::text::{PolicyFile, read};
 
@@ -566,6 +564,8 @@ policies:
             let guest = ObservedGuest::plain(GuestKind::Ct, host.into(), RunState::Running);
             seen.guests.insert(Vmid(vmid), guest);
         }
+        let answer = Ok(Answer::BackupJobs(vec![job.clone()]));
+        seen.answers.insert(Question::BackupJobs, StampedAnswer { asked: seen.at, answer });
         let nas = StorageConfig { disabled, ..StorageConfig::plain("nfs") };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
 

@@ -13,7 +13,6 @@ use super::backup_hosts::{is_on_at, servers_of, sleeps_with_storage};
 use super::quiet_hours::first_opening;
 use crate::facts::Guest;
 use crate::facts::input::storage_servers::Server;
-use crate::facts::storages::boot_order::awaited_by;
 use crate::plan::context::PlanContext;
 use crate::plan::outlook::VoteOutlook;
 
@@ -41,7 +40,7 @@ pub(super) fn server_off_at_boot(
     at: Timestamp,
 ) -> Option<String> {
     let name = job.storage.as_ref()?;
-    let woken_first = awaited_by(ctx, host);
+    let woken_first = ctx.graph.awaited_by(host).cloned().collect::<Vec<_>>();
 
     let mut hosts = ctx
         .policy

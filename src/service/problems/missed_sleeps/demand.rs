@@ -6,7 +6,7 @@ use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StateCode};
 use spot_model::{HostName, Vmid};
 use spot_planner::facts::Blocked;
-use spot_planner::facts::storages::served::keeps_server_on;
+use spot_planner::facts::storages::keeps_server_on;
 use spot_planner::ledger::{OnCause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, Reason, ReasonSource, idle};

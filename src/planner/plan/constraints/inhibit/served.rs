@@ -1,8 +1,6 @@
 //! What a host provides to others keeps it on while it is in use: the QDevice's server, and storages
 //! for guests, backups and the mounts of other hosts.
 
-use std::collections::BTreeSet;
-
 use spot_messages::BlockCode;
 use spot_model::{Answer, BackupJob, HostName, Question, TaskKind, Vmid};
 use spot_policy::{HostSettings, Serves};
@@ -11,10 +9,10 @@ use super::answers::{ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, ju
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
 use super::tasks::hosts_with_restore;
 use super::{DrainPhase, must_go_off};
-use crate::facts::backups::job_storages::hosts_backing_up_with;
+use crate::facts::input::graph::{Edge, Kind};
 use crate::facts::input::storage_servers::{StorageServer, is_pbs};
-use crate::facts::storages::served::{is_available_to, mounts_served_at};
 use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
+use crate::ledger::Server;
 use crate::plan::constraints::out_of_reach::{may_be_running, may_run_out_of_reach};
 use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
@@ -43,11 +41,19 @@ pub fn served_verdicts(
         verdicts.push(no_backup_uses(ctx, host, served));
 
         let mut restoring = hosts_with_restore(ctx).filter(|on| *on != host);
-        if let Some(on) = restoring.find(|on| is_available_to(ctx, storage, on)) {
+        if let Some(on) = restoring.find(|on| ctx.links.is_available_to(storage, on)) {
             verdicts.push(blocked!("serves_backups/restore", host, storage, on).lasting());
         }
-        if is_unused && let Some(by) = hosts_that_need_mount(ctx, host, storage).first() {
-            verdicts.push(blocked!("storage_mounted", host, storage, by).lasting());
+
+        let mut mounts = mounts_in_use(ctx, &served.server).filter(|mount| mount.is_for(storage));
+        // A host that waits for the guests of this one to stop must not prevent that.
+        let waits_for_drain = |other: &HostName| {
+            phase == DrainPhase::Pending
+                && ctx.needs.sleeping_together.contains(other)
+                && ctx.graph.uses_now(host, other)
+        };
+        if is_unused && let Some(mount) = mounts.find(|mount| !waits_for_drain(&mount.from)) {
+            verdicts.push(blocked!("storage_mounted", host, storage, by = mount.from).lasting());
         }
     }
     verdicts
@@ -67,6 +73,11 @@ fn no_guest_uses(
     let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
 
     let Some(user) = storage_user(ctx, host, elsewhere, storage)? else { return Ok(()) };
+    // In a circle, the guest is stopped only if this host counts as going off too.
+    if ctx.needs.stopping_together.contains(&user.vmid) && ctx.graph.uses_now(host, &user.host) {
+        return Err(Blocker::AwaitingData);
+    }
+
     let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
     Blocked { guest: None, ..blocked }.lasting()
 }
@@ -98,11 +109,14 @@ pub fn storage_user<'a>(
         return Ok(None);
     }
     let uses = |guest: Guest<'_>| {
-        ctx.storages_of(guest).is_some_and(|known| known.protected().contains(storage))
+        let mut edges = ctx.graph.edges_of(guest.vmid);
+        edges.any(|edge| edge.is_certain && edge.keeps_on() && edge.is_for(storage))
     };
 
     let mut unknown = Vec::new();
-    for guest in guests.filter(|guest| is_available_to(ctx, storage, &guest.host) || uses(*guest)) {
+    for guest in
+        guests.filter(|guest| ctx.links.is_available_to(storage, &guest.host) || uses(*guest))
+    {
         // Its host cannot be asked, so the last known configuration counts.
         let is_back_soon = guest.host != *host && ctx.is_stopped_for_test(guest);
         if (may_run_out_of_reach(ctx, guest) || is_back_soon) && uses(guest) {
@@ -161,7 +175,7 @@ fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, served: &StorageServer
     let elsewhere = running_tasks(ctx).find(|task| {
         task.kind == TaskKind::Backup
             && task.host != *host
-            && is_available_to(ctx, storage, &task.host)
+            && ctx.links.is_available_to(storage, &task.host)
     });
     if let Some(task) = elsewhere {
         return blocked!("serves_backups", host, storage, on = task.host).lasting();
@@ -179,27 +193,33 @@ fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, served: &StorageServer
     })
 }
 
-/// The other hosts that are on or being woken, and have mounted a `storage` of `host` or of one of
-/// its guests without PVE. They do not count against `spot down` or in an outage.
-pub fn hosts_that_need_mount<'a>(
-    ctx: &PlanContext<'a>,
-    host: &HostName,
-    storage: &str,
-) -> BTreeSet<&'a HostName> {
-    // Two hosts that mount each other's shares would wait for each other for ever.
-    let waits_for_host = |other: &HostName| {
-        !ctx.wanted(other) && mounts_served_at(ctx, other).any(|(_, by)| by == host)
-    };
-    // A host that is off for its test wake is back within minutes.
-    let is_on_or_coming = |other: &HostName| {
-        ctx.seen.is_member(other)
-            || ctx.being_woken.contains(other)
-            || ctx.ledger.test_wakes.contains_key(other)
-    };
+/// The hosts on which a backup runs that needs `storage`.
+pub fn hosts_backing_up_with<'a>(
+    ctx: &'a PlanContext<'_>,
+    storage: &'a str,
+) -> impl Iterator<Item = &'a HostName> {
+    // One that began before the service did counts for the storages of all jobs.
+    let running = ctx.ledger.backups.running.values();
+    let writing = running.filter(move |backup| backup.storages.contains(storage));
+    let needing = ctx.graph.edges_of_running_backups().filter(move |edge| edge.is_for(storage));
+    writing.map(|backup| &backup.host).chain(needing.map(|edge| &edge.from))
+}
 
-    ctx.links
-        .hosts_that_always_need(storage)
-        .filter(|by| *by != host && is_on_or_coming(by))
-        .filter(|by| !must_go_off(ctx, host) && !waits_for_host(by))
-        .collect()
+/// The mounts outside PVE by which hosts that are on or being woken keep `server` on.
+pub fn mounts_in_use<'a>(
+    ctx: &'a PlanContext<'a>,
+    server: &Server,
+) -> impl Iterator<Item = &'a Edge> + use<'a> {
+    ctx.graph.edges_to(server).filter(|edge| edge.kind == Kind::Mount).filter(move |mount| {
+        let (host, by) = (&mount.to, &mount.from);
+        // A host that is off for its test wake is back within minutes.
+        let is_on_or_coming = ctx.seen.is_member(by)
+            || ctx.being_woken.contains(by)
+            || ctx.ledger.test_wakes.contains_key(by);
+        // Hosts that mount each other's shares would wait for each other for ever.
+        let is_in_circle = !ctx.wanted(by) && ctx.graph.mounts_from(host, by);
+        let yields = mount.kind.effects().yields && must_go_off(ctx, host);
+
+        is_on_or_coming && !is_in_circle && !yields
+    })
 }

@@ -7,7 +7,7 @@ use spot_model::{HostName, Question};
 use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not_come};
 use crate::facts::Guest;
 use crate::facts::hosts::cost::{saves_enough, weighted};
-use crate::facts::storages::served::keeps_server_on;
+use crate::facts::storages::keeps_server_on;
 use crate::facts::usage::activity::use_state;
 use crate::facts::usage::load::UseState;
 use crate::plan::context::PlanContext;
