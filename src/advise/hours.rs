@@ -8,8 +8,8 @@ use jiff::tz::TimeZone;
 use spot_messages::list;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::OnKind;
-use spot_planner::plan::VoteOutlook;
-use spot_planner::status::week::Outlook;
+use spot_planner::plan::Outlook;
+use spot_planner::status::week::Timeline;
 use spot_policy::Policy;
 
 use super::week::{DAYS, day_names};
@@ -45,7 +45,7 @@ pub(super) struct WeekHours {
 /// `off from 01:00 to 07:00`, or `off except Mon-Fri 08:30 to 17:30`, in the week after `now`.
 pub fn described(
     policy: &Policy,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     now: Timestamp,
     zone: &TimeZone,
@@ -56,7 +56,7 @@ pub fn described(
 impl WeekHours {
     pub fn of(
         policy: &Policy,
-        voters: &VoteOutlook,
+        voters: &Outlook,
         host: &HostName,
         now: Timestamp,
         zone: &TimeZone,
@@ -64,7 +64,7 @@ impl WeekHours {
         // A voter's second week is described, because the first depends on which host has the vote
         // today.
         let settled = now + WEEK;
-        let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
+        let hours = Timeline::by_policy(policy, voters, host, now, DAYS_AHEAD);
         let is_voter = hours
             .periods
             .iter()
@@ -72,8 +72,7 @@ impl WeekHours {
 
         let spans = hours.spans();
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
-        let own =
-            Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
+        let own = Timeline::by_policy(policy, &Outlook::default(), host, now, DAYS_AHEAD);
 
         let other_sleepers: Vec<&HostName> = policy
             .hosts()
@@ -258,7 +257,7 @@ policies: [{{ name: day, hosts: [b], run: [{run}] }}]"
             ));
             let wednesday = "2026-11-25T12:00:00Z".parse().unwrap();
             assert_eq!(
-                described(&policy, &VoteOutlook::default(), &"b".into(), wednesday, &TimeZone::UTC),
+                described(&policy, &Outlook::default(), &"b".into(), wednesday, &TimeZone::UTC),
                 told
             );
         }

@@ -15,7 +15,7 @@ use serde::Serialize;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Observation, Tier, Vmid};
 use spot_planner::plan::reports::immobile_guests::migrates_to;
-use spot_planner::plan::{VoteOutlook, is_on_at, plan_without_journal};
+use spot_planner::plan::{Outlook, plan_without_journal};
 use spot_policy::Policy;
 use spot_pve::SurveyedJob;
 
@@ -27,7 +27,7 @@ const SEARCH_STEP: Duration = Duration::from_mins(15);
 pub struct ReplicationCheck<'a> {
     pub policy: &'a Policy,
     pub seen: &'a Observation,
-    pub voters: &'a VoteOutlook,
+    pub voters: &'a Outlook,
     /// The time zone of the hosts, in which PVE reads a schedule.
     pub zone: &'a TimeZone,
 }
@@ -122,7 +122,7 @@ impl ReplicationCheck<'_> {
     }
 
     fn is_on(&self, host: &HostName, at: Timestamp) -> bool {
-        is_on_at(self.policy, self.voters, host, at)
+        self.voters.is_on_at(self.policy, host, at)
     }
 
     /// The next run of a schedule, and all in the week after that. A schedule that `spot` cannot
@@ -214,7 +214,7 @@ policies:
             failure: None,
         };
         let zone = policy.zone().unwrap();
-        ReplicationCheck { policy: &policy, seen: &seen, voters: &VoteOutlook::default(), zone }
+        ReplicationCheck { policy: &policy, seen: &seen, voters: &Outlook::default(), zone }
             .conflict(&job)
     }
 

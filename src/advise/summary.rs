@@ -9,7 +9,7 @@ use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::facts::input::graph::Graph;
 use spot_planner::plan::ImmobileGuest;
-use spot_planner::plan::{VoteOutlook, voters_of_proposal};
+use spot_planner::plan::{Outlook, voters_of_proposal};
 use spot_policy::{GuestRule, GuestTraits, Policy};
 
 use super::answers::{ChoiceKind, Mover};
@@ -157,7 +157,7 @@ fn hours_of_sleepers<'a>(
     kept_on: &[&HostName],
 ) -> BTreeMap<&'a HostName, WeekHours> {
     let policy = without_holidays(home, advice);
-    let no_voters = VoteOutlook::default();
+    let no_voters = Outlook::default();
     let voters = expected_voters(home, &policy, kept_on);
 
     let mut all = BTreeMap::new();
@@ -172,7 +172,7 @@ fn hours_of_sleepers<'a>(
 }
 
 /// The hosts that will be on for their votes, if the votes are known.
-fn expected_voters(home: &Home, policy: &Policy, kept_on: &[&HostName]) -> Option<VoteOutlook> {
+fn expected_voters(home: &Home, policy: &Policy, kept_on: &[&HostName]) -> Option<Outlook> {
     let evidence = home.findings.evidence()?;
     let voters =
         voters_of_proposal(policy, &home.findings.seen, votes::counted(home).hosts, evidence);

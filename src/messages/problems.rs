@@ -248,6 +248,12 @@ impl BlockCode {
         self.has(Flag::Retried)
     }
 
+    /// Whether the time of such a block is that of the next try, as after a failure or a refusal of
+    /// the safety check. Nobody knows when it ends.
+    pub fn is_retried(&self) -> bool {
+        self.tried_again() || matches!(self, BlockCode::Evidence | BlockCode::Other(_))
+    }
+
     pub fn serves_others(&self) -> bool {
         self.has(Flag::ServesOthers)
     }

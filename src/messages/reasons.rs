@@ -5,8 +5,8 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     ("always_on", "always on", "give {host} another tier in its policy if it may be off"),
     ("window", "schedule {policy}", "[spot down {host}]"),
-    ("window/upkeep", "upkeep backup to {storage}", ""),
-    ("ahead/upkeep", "{upkeep} starts soon", ""),
+    ("window/upkeep", "backup job {job}", ""),
+    ("ahead/upkeep", "the {upkeep} starts soon", ""),
     ("ahead", "the schedule {policy} starts soon", "[spot down {host}]"),
     ("ahead/lease", "a booking by {by} begins soon", ""),
     (
@@ -27,8 +27,9 @@ pub const ROWS: &[Row] = &[
         "its schedule is skipped because {signal} was {reading} until {ago} ago (policy {policy})",
         "",
     ),
-    ("upkeep", "upkeep (monthly ZFS scrub)", "[spot down {host}]"),
-    ("upkeep/renewal", "upkeep (renewal of its certificate)", ""),
+    ("upkeep", "ZFS scrub", "[spot down {host}]"),
+    ("upkeep/renewal", "certificate renewal", ""),
+    ("votes/any", "the cluster needs its vote", ""),
     ("by_hand", "it was switched on manually", "[spot down {host}]"),
     (
         "door",

@@ -3,6 +3,11 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
+    (
+        "backup_wakes",
+        "A host is woken for a backup only after it was in use, or if another host needs it.",
+        "",
+    ),
     // What would save the hours.
     (
         "change/in_use",

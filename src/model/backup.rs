@@ -138,9 +138,18 @@ impl BackupSelection {
     }
 }
 
+/// The jobs that write to one storage and need a host that may sleep, and those hosts.
+#[derive(Default)]
+pub struct NeededHosts<'a> {
+    pub jobs: Vec<&'a str>,
+    pub hosts: BTreeSet<&'a HostName>,
+}
+
 /// One run of a backup job that writes to a storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BackupRun {
+    /// Empty for a backup whose job is not known.
+    pub job: String,
     pub storage: String,
     pub stage: BackupStage,
     /// The schedule of its job, if this is the job's next run.
@@ -155,6 +164,7 @@ pub struct BackupRun {
 impl BackupRun {
     pub fn new(storage: &str, stage: BackupStage) -> BackupRun {
         BackupRun {
+            job: String::new(),
             storage: storage.into(),
             stage,
             schedule: None,

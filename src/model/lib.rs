@@ -47,7 +47,7 @@ pub use activity::{
     LoadSample, LoadStretch, ObservedLogins, PeakHour, PeakWatch,
 };
 pub use backup::{
-    BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget,
+    BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget, NeededHosts,
 };
 pub use ceph::{CephLayout, CephPool, CephReading, CephStatus, ObservedCeph};
 pub use door::{Door, DoorTarget};

@@ -8,20 +8,22 @@
 
 pub mod constraints;
 mod context;
+pub(crate) mod delays;
 pub mod guests;
 pub mod hosts;
 mod main_reason;
-pub(crate) mod outlook;
 pub mod placement;
 mod recent_objections;
 pub mod reports;
 mod state;
 #[cfg(test)]
 mod tests;
+pub(crate) mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+pub use crate::facts::input::own_times::without;
 pub use constraints::inhibit::ceph::{CephVerdict, ceph_verdict};
 pub use constraints::needs::{fault_of_needs, names_a_host};
 use constraints::{copies, harm, rights, target};
@@ -34,16 +36,12 @@ pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
-pub use outlook::own_hours::without;
-pub(crate) use outlook::{Course, Ending};
-pub use outlook::{USE_KNOWN_WITHIN, VoteOutlook};
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool::{self, Readings, voters};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 use placement::postponement::{self, SleepWatches};
 pub use recent_objections::RecentObjections;
-pub use reports::backup_hosts::is_on_at;
 pub use reports::guest_use::{GuestUse, rate_in_words};
 pub use reports::immobile_guests::ImmobileGuest;
 pub use reports::missed_backups::{missed, moved_from_node};
@@ -56,6 +54,8 @@ use spot_model::{HostName, Mac, Moment, Observation, ObservationPart, Question, 
 use spot_policy::{Condition, Policy};
 pub(crate) use state::is_own_host_joining;
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
+pub(crate) use timeline::Ending;
+pub use timeline::{Cause, Outlook, Timeline, USE_KNOWN_WITHIN};
 
 use crate::facts::backups::backup_resume;
 use crate::facts::doors::door_address::DoorAddressView;
@@ -150,7 +150,7 @@ pub struct Reports {
     pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<ImmobileGuest>,
-    pub vote_outlook: VoteOutlook,
+    pub outlook: Outlook,
     /// When hosts are next on for a scrub or a renewal.
     pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
     /// When the planned migrations are expected to have ended.
@@ -277,8 +277,8 @@ fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (
     let output = match run {
         Run::Turn => {
             let ctx = &draft.context();
-            plan.reports.vote_outlook = VoteOutlook::new(ctx);
-            questions::ask(ctx, &plan.reports.vote_outlook)
+            plan.reports.outlook = Outlook::new(ctx);
+            questions::ask(ctx, &plan.reports.outlook)
                 .and(warnings::report(ctx))
                 .and(voters_output)
                 .and(pool_output)
@@ -317,7 +317,7 @@ fn act_as_far_as_safe(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mu
         stop_and_move(draft, plan, collected);
         let ctx = &draft.context();
         report_and_look_ahead(ctx, plan, collected);
-        let voters = &plan.reports.vote_outlook;
+        let voters = &plan.reports.outlook;
         let changes = reports::backup_wakes::changes(ctx, voters, &collected.blocked);
         collected.entries.extend(changes);
         drop_unwanted(ctx, collected, |_| true)
@@ -333,19 +333,18 @@ fn report_in_every_turn(
     collected: &mut StageOutput,
 ) {
     let findings = &mut plan.reports.findings;
-    let vote_outlook = &plan.reports.vote_outlook;
+    let outlook = &plan.reports.outlook;
 
     reports::lost_backups::report(ctx, collected, findings);
-    findings.extend(reports::hibernated_backups::report(ctx, vote_outlook, collected));
-    findings.extend(moved_from_node(ctx, vote_outlook, &ctx.ledger.backups.jobs));
-    plan.reports.leased_for_backups =
-        reports::missed_backups::leased_for_backups(ctx, vote_outlook);
+    findings.extend(reports::hibernated_backups::report(ctx, outlook, collected));
+    findings.extend(moved_from_node(ctx, outlook, &ctx.ledger.backups.jobs));
+    plan.reports.leased_for_backups = reports::missed_backups::leased_for_backups(ctx, outlook);
     findings.extend(warnings::backup_wakes(ctx));
     findings.extend(reports::watchdog::report(ctx));
     findings.extend(reports::ceph::watch(ctx));
 
     plan.carried_over.coming_sleeps =
-        hosts::coming_sleeps::report(ctx, vote_outlook, &before.coming_sleeps);
+        hosts::coming_sleeps::report(ctx, outlook, &before.coming_sleeps);
     plan.reports.storage_servers = ctx.storage_servers.clone();
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
@@ -356,7 +355,7 @@ fn report_in_every_turn(
     findings.extend(crate::facts::hosts::wake_card::obstacles_of_tested_hosts(ctx));
     findings.extend(constraints::wakeable::report(ctx));
     findings.extend(constraints::machines::insufficient_tokens(ctx));
-    plan.reports.stuck_voters = reports::stuck_voters::report(ctx, vote_outlook);
+    plan.reports.stuck_voters = reports::stuck_voters::report(ctx, outlook);
     findings.extend(reports::upkeep::report(ctx));
     if let Some(permissions) = ctx.seen.permissions() {
         findings.extend(reports::token::expiry_warning(permissions, ctx.now));
@@ -536,25 +535,21 @@ pub fn voters_without_journal(
     policy: &Policy,
     seen: &Observation,
     evidence: Option<&spot_model::Evidence>,
-) -> VoteOutlook {
+) -> Outlook {
     let Some(ledger) = crate::detect::ledger_of_votes(seen, evidence) else {
-        return VoteOutlook::default();
+        return Outlook::default();
     };
     let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
-    VoteOutlook::new(&draft.context()).without_obstacles()
+    Outlook::new(&draft.context()).without_obstacles()
 }
 
 /// The same for a caller that has read no report, but knows the votes of the QDevice.
-pub fn voters_without_report(
-    policy: &Policy,
-    seen: &Observation,
-    qdevice_votes: u32,
-) -> VoteOutlook {
+pub fn voters_without_report(policy: &Policy, seen: &Observation, qdevice_votes: u32) -> Outlook {
     let Some(ledger) = crate::detect::ledger_without_report(seen, qdevice_votes) else {
-        return VoteOutlook::default();
+        return Outlook::default();
     };
     let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
-    VoteOutlook::new(&draft.context()).without_obstacles()
+    Outlook::new(&draft.context()).without_obstacles()
 }
 
 /// Foresees which hosts would be on for their votes under a proposed policy, whichever hosts happen
@@ -564,13 +559,13 @@ pub fn voters_of_proposal(
     seen: &Observation,
     votes: BTreeMap<HostName, u32>,
     evidence: &spot_model::Evidence,
-) -> VoteOutlook {
+) -> Outlook {
     let hosts = votes.keys().cloned().collect();
     let config_version = 0;
     let ledger = crate::detect::ledger_with_votes((config_version, votes), evidence, hosts);
 
     let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
-    VoteOutlook::new(&draft.context()).without_obstacles()
+    Outlook::new(&draft.context()).without_obstacles()
 }
 
 /// The draft before any stage has run.

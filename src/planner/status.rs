@@ -5,7 +5,7 @@
 //! never 0. The changelog lists each field that is renamed or removed.
 
 mod agenda;
-mod backup_runs;
+mod backup_costs;
 mod booking_preview;
 mod bookings;
 pub mod cluster_history;
@@ -36,6 +36,7 @@ mod why;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use agenda::{Agenda, QuietView, WindowPart, WindowView};
+pub use backup_costs::lost_backups;
 pub use booking_preview::{booking_effects, settled_end};
 pub use bookings::{BookingView, typed_time};
 pub use cluster_history::ClusterHistory;
@@ -79,7 +80,7 @@ pub use why::WhyView;
 
 use crate::facts::Blocked;
 use crate::ledger::Ledger;
-use crate::plan::Plan;
+use crate::plan::{Outlook, Plan, Timeline};
 use crate::reasons::ReasonText;
 
 /// The version of every document in this module.
@@ -325,7 +326,7 @@ impl Status {
             coming_sleeps: plan.carried_over.coming_sleeps.clone(),
             problems: Vec::new(),
             solved: Vec::new(),
-            holds: plan.blocked.iter().map(BlockView::from).collect(),
+            holds: plan.blocked.iter().map(|block| inputs.block(block)).collect(),
             forecasts: plan.reports.forecasts.iter().map(ImmobileGuestView::from).collect(),
             night: plan
                 .carried_over
@@ -436,7 +437,8 @@ pub struct Published {
     /// The valid notification links that keep a host on for another hour. With them, the web server
     /// can refuse a wrong link without waiting for a turn. They appear in no document.
     pub links: crate::ledger::HourLinks,
-    pub vote_outlook: crate::plan::VoteOutlook,
+    /// What the timeline is worked out from.
+    pub outlook: Outlook,
     /// When hosts are next on for a scrub or a renewal.
     pub upkeep: Vec<WindowView>,
     pub off_periods: BTreeMap<HostName, OffPeriods>,
@@ -445,6 +447,12 @@ pub struct Published {
 }
 
 impl Published {
+    /// When the hosts are on in the next so many `days`; `None` while there is no policy.
+    pub fn timeline(&self, days: u32) -> Option<Timeline> {
+        let policy = self.policy.as_deref()?;
+        Some(Timeline::new(policy, &self.backups, &self.outlook, self.status.at, days))
+    }
+
     /// What is published before the first plan exists.
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
@@ -458,7 +466,7 @@ impl Published {
             guest_refusals: GuestRefusals::default(),
             tally: Counters::default(),
             links: Default::default(),
-            vote_outlook: Default::default(),
+            outlook: Default::default(),
             upkeep: Vec::new(),
             off_periods: BTreeMap::new(),
             wake_order: Vec::new(),

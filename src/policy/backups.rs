@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{BackupRun, BackupStage};
+use spot_model::{BackupRun, BackupStage, HostName};
 
 use super::ForBackups;
 use super::calendar::Opening;
@@ -28,6 +28,30 @@ impl ForBackups {
     pub fn next_after(&self, runs: &[BackupRun], now: Timestamp) -> Option<Opening> {
         let next = self.periods(runs, now).into_iter().find(|period| period.opens > now)?;
         Some(Opening { opens: next.opens, closes: next.closes })
+    }
+
+    /// The windows from `from` to `end`, the one that is open at first included.
+    pub fn windows(&self, runs: &[BackupRun], from: Timestamp, end: Timestamp) -> Vec<Opening> {
+        let periods = self.periods(runs, from).into_iter();
+        periods
+            .filter(|period| period.contains(from) || (from < period.opens && period.opens < end))
+            .map(|period| Opening { opens: period.opens, closes: period.closes })
+            .collect()
+    }
+
+    /// The job for which the window of `host` `opens` at that time, if it is known.
+    pub fn job_at<'r>(
+        &self,
+        runs: &'r [BackupRun],
+        host: &HostName,
+        opens: Timestamp,
+    ) -> Option<&'r str> {
+        let run = runs.iter().find(|run| {
+            run.storage == self.storage
+                && !run.spares.contains(host)
+                && self.period_of(run, opens).is_some_and(|period| period.opens == opens)
+        })?;
+        Some(run.job.as_str()).filter(|job| !job.is_empty())
     }
 
     /// The periods in which runs need the host, in order, as known at `now`; overlapping or

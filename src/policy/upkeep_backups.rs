@@ -1,12 +1,11 @@
 //! The wakes for backups that `upkeep` implies. They depend on PVE's jobs and guests, so the service
 //! puts them into the policy in force. From then on they count like a `for_backups`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use jiff::Timestamp;
 use spot_messages::phrase;
-use spot_model::{HostName, Tier};
+use spot_model::{HostName, NeededHosts, Tier};
 
 use super::{ForBackups, Policy, Rule};
 
@@ -15,12 +14,12 @@ impl Policy {
     /// already.
     pub fn with_upkeep_backups(
         &self,
-        hosts_by_storage: &BTreeMap<&str, BTreeSet<&HostName>>,
+        by_storage: &BTreeMap<&str, NeededHosts<'_>>,
     ) -> Option<Policy> {
-        let rule = |(storage, hosts): (&&str, &BTreeSet<&HostName>)| {
-            let hosts = hosts.iter().filter(|host| self.leaves_to_upkeep(host, storage));
+        let rule = |(storage, needed): (&&str, &NeededHosts<'_>)| {
+            let hosts = needed.hosts.iter().filter(|host| self.leaves_to_upkeep(host, storage));
             Rule {
-                name: phrase!(REASONS, "window/upkeep", storage),
+                name: phrase!(REASONS, "window/upkeep", job = needed.jobs.join(" or ")),
                 hosts: hosts.map(|host| (*host).clone()).collect(),
                 for_backups: Some(ForBackups {
                     storage: storage.to_string(),
@@ -31,7 +30,7 @@ impl Policy {
         };
 
         let upkeep_backups: Vec<Rule> =
-            hosts_by_storage.iter().map(rule).filter(|rule| !rule.hosts.is_empty()).collect();
+            by_storage.iter().map(rule).filter(|rule| !rule.hosts.is_empty()).collect();
         (upkeep_backups != self.upkeep_backups).then(|| Policy { upkeep_backups, ..self.clone() })
     }
 
@@ -50,17 +49,15 @@ impl Policy {
 
     /// How a sentence names the policy with this `name`.
     pub fn title_of(&self, name: &str) -> String {
-        if self.upkeep_backups.iter().any(|rule| rule.name == name) {
+        if self.is_upkeep(name) {
             name.to_owned()
         } else {
             phrase!(REASONS, "window", policy = name)
         }
     }
 
-    /// Whether `host` is on at some time from `from` to `until`, by its tier or by a window.
-    pub fn is_on_between(&self, host: &HostName, from: Timestamp, until: Timestamp) -> bool {
-        self.host(host).is_none_or(|settings| settings.tier == Tier::Low)
-            || self.opening(host, from, &[]).is_some()
-            || self.next_opening(host, from, &[]).is_some_and(|(_, next)| next.opens <= until)
+    /// Whether `upkeep` implies the policy with this `name`.
+    pub fn is_upkeep(&self, name: &str) -> bool {
+        self.upkeep_backups.iter().any(|rule| rule.name == name)
     }
 }

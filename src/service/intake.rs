@@ -2,15 +2,17 @@
 //! packets. Each is journaled before it has any effect. A preview has none, and is answered after
 //! the observation.
 
+use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
 use spot_model::request::Move;
 use spot_model::{HostName, Knock, Mode, Moment, Observation, Question, Vmid};
 use spot_planner::facts::Facts;
+use spot_planner::facts::priority::pause::paused;
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::end_now;
-use spot_planner::status::{CommandPreview, Published, booking_effects, mode_word};
+use spot_planner::status::{CommandPreview, Published, booking_effects, lost_backups, mode_word};
 use spot_planner::{detect, plan};
 use spot_policy::Policy;
 
@@ -169,11 +171,8 @@ impl<S: Backend> Service<S> {
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
         self.questions.extend(questions_to_refresh(&submission.command, seen));
 
-        let (Accepted { entries, mut sentences, afterwards, follow, .. }, forecast) =
+        let (Accepted { entries, mut sentences, afterwards, follow, .. }, _) =
             self.judge(submission, seen, now)?;
-        if let Some(forecast) = forecast {
-            sentences.extend(missed_backups(&forecast.plan, &submission.command));
-        }
         sentences.extend(afterwards);
 
         self.store.record(now, &entries).map_err(|fault| journal_refusal(&fault))?;
@@ -225,6 +224,7 @@ impl<S: Backend> Service<S> {
         }
 
         let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
+        accepted.sentences.extend(backups_lost_by_down(&facts, &forecast.plan, &accepted.entries));
         accepted.sentences.extend(effects_of_bookings(&facts, &forecast.plan, &accepted.entries));
         if self.settings.mode == Mode::Act && seen.is_complete() {
             accepted.sentences.extend(wakes_for_drains(&facts, &forecast.plan, &accepted.entries));
@@ -333,7 +333,7 @@ impl<S: Backend> Service<S> {
         }
 
         let now = self.backend.now();
-        let (Accepted { entries, mut sentences, others, caution, .. }, forecast) =
+        let (Accepted { entries, sentences, others, caution, .. }, forecast) =
             self.judge(submission, seen, now)?;
         let caution = (!caution.is_empty()).then(|| caution.join("; ").into_boxed_str());
         let ends = self.context(seen, now).names_ended_by(&entries);
@@ -351,7 +351,6 @@ impl<S: Backend> Service<S> {
             effect
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
-        sentences.extend(missed_backups(&plan, &submission.command));
 
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
@@ -478,22 +477,20 @@ fn awaited_reports(command: &Command, seen: &Observation) -> Vec<Question> {
     seen.members().into_iter().filter(is_awaited).map(|host| seen.report_question(&host)).collect()
 }
 
-/// The backups that will miss the hosts which a `down` switches off.
-fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
-    let hosts = match command {
-        Command::Preview { of } => return missed_backups(plan, of),
-        Command::Down { hosts, .. } => hosts,
-        _ => return Vec::new(),
+/// The backups that are lost because `entries` send hosts off.
+fn backups_lost_by_down(facts: &Facts<'_>, plan: &Plan, entries: &[Entry]) -> Vec<Text> {
+    let time_off = |entry| {
+        let &Entry::LeaseOrPause { ref host, wants: Wants::Off, restored_since: None, .. } = entry
+        else {
+            return None;
+        };
+        let is_drained = facts.ledger.host(host).drained().is_some();
+        let end = if is_drained { Timestamp::MAX } else { paused(facts, host)?.end() };
+        Some((host, facts.now..end))
     };
 
-    plan.blocked
-        .iter()
-        .filter(|block| {
-            block.code.is_missed_backup()
-                && block.host.as_ref().is_some_and(|host| hosts.contains(host))
-        })
-        .map(|block| block.sentence.as_str().into())
-        .collect()
+    let off: Vec<_> = entries.iter().filter_map(time_off).collect();
+    lost_backups(facts, plan, &off).into_iter().map(Text::from).collect()
 }
 
 /// The host that must confirm the success of a command.

@@ -359,6 +359,10 @@ impl<S: Backend> Service<S> {
             None => Vec::new(),
         };
 
+        let outlook =
+            policy.as_deref().map(|policy| plan.outlook(policy, seen, self.settings.mode));
+        let outlook = outlook.unwrap_or_default();
+
         Published {
             plan: PlanView::of(plan, &status),
             stopped: stopped_guests(policy.as_deref(), seen, ledger, &status.guests),
@@ -370,7 +374,7 @@ impl<S: Backend> Service<S> {
             guest_refusals: Default::default(),
             tally: Counters::default(),
             links: ledger.links.clone(),
-            vote_outlook: plan.reports.vote_outlook.clone(),
+            outlook,
             upkeep: plan.reports.upkeep.iter().map(Into::into).collect(),
             wake_order: plan.reports.wake_order.clone(),
         }
@@ -383,18 +387,19 @@ impl<S: Backend> Service<S> {
         let mut published = self.describe(&plan, &seen, ledger, now);
         published.guest_refusals = self.context(&seen, now).guest_refusals(&published);
 
-        let Published { status, policy, stopped, .. } = &mut published;
+        let Published { status, stopped, .. } = &mut published;
         status.energy = self.energy.view(ledger, self.settings.price.as_ref());
         status.no_channel = self.no_channel;
         self.list_problems(status, &plan, &seen, stopped);
 
         let entries = self.store.take_new_entries();
-        status.commands = self.commands.update(&commands::TurnSnapshot {
-            policy: policy.as_deref(),
+        published.status.commands = self.commands.update(&commands::TurnSnapshot {
+            policy: published.policy.as_deref(),
             plan: &plan,
             ledger: self.store.ledger(),
             seen: &seen,
-            hosts: &status.hosts,
+            hosts: &published.status.hosts,
+            published: Some(&published),
             entries: &entries,
             now: now.civil,
         });

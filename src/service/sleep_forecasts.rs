@@ -8,7 +8,7 @@ use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::hosts::coming_sleeps::ExpectedPowerOff;
 use spot_planner::plan::{SleepVerdict, USE_KNOWN_WITHIN};
-use spot_planner::status::week::{DAYS, Outlook};
+use spot_planner::status::week::DAYS;
 use spot_planner::status::{HostView, Published, Status};
 
 #[derive(Default)]
@@ -73,10 +73,10 @@ impl SleepForecasts {
 
 /// The power-off of a host whose present reasons last until `end`.
 fn forecast(published: &Published, host: &HostView, end: Timestamp) -> Option<ExpectedPowerOff> {
-    let outlook = Outlook::of(published, DAYS)?;
-    let hours = outlook.hours(host);
+    let timeline = published.timeline(DAYS)?;
+    let hours = timeline.hours(&host.name);
     let off = hours.power_off_after(end);
-    if outlook.end() <= off.earliest {
+    if timeline.end() <= off.earliest {
         return Some(ExpectedPowerOff { at: end, is_certain: false, delayed_by: None });
     }
 

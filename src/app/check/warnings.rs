@@ -14,7 +14,7 @@ use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, Tier};
 use spot_planner::facts::Blocked;
 use spot_planner::facts::guests::state_storage;
 use spot_planner::plan::reports::checks::policies_without_job;
-use spot_planner::plan::{VoteOutlook, missed, plan_without_journal, unknown_ways};
+use spot_planner::plan::{Outlook, missed, plan_without_journal, unknown_ways};
 use spot_policy::Policy;
 use spot_policy::text::{SourceMark, SourceMarks};
 
@@ -140,7 +140,7 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
 }
 
 /// `voters` says which hosts will be on for their votes.
-pub fn warnings(policy: &Policy, seen: &Observation, voters: &VoteOutlook) -> Vec<PolicyWarning> {
+pub fn warnings(policy: &Policy, seen: &Observation, voters: &Outlook) -> Vec<PolicyWarning> {
     let mut warnings = mac_mismatches(policy, seen);
     warnings.extend(false_broadcasts(policy, seen));
     warnings.extend(missing_backup_jobs(policy, seen));
@@ -305,7 +305,7 @@ pub fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Po
 }
 
 /// Backups that will not happen, each reported at the host that is off at that time.
-fn missed_backups(policy: &Policy, seen: &Observation, voters: &VoteOutlook) -> Vec<PolicyWarning> {
+fn missed_backups(policy: &Policy, seen: &Observation, voters: &Outlook) -> Vec<PolicyWarning> {
     let answer = |question| seen.answers.get(&question).map(|stamped| &stamped.answer);
     let Some(Ok(Answer::BackupJobs(jobs))) = answer(Question::BackupJobs) else {
         return Vec::new();

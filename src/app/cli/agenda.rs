@@ -324,7 +324,8 @@ fn periods_outside_windows(
         let first = &run[0];
         let is_booked =
             first.kind == OnKind::Person && windows.iter().any(|window| window.opens == first.from);
-        if is_booked || matches!(first.kind, OnKind::Schedule | OnKind::Switching) {
+        if is_booked || matches!(first.kind, OnKind::Schedule | OnKind::Upkeep | OnKind::Switching)
+        {
             continue;
         }
 
@@ -418,7 +419,7 @@ fn hour_cell(
     };
     match strongest {
         Some(period) if period.open => MAYBE_ON,
-        Some(period) if period.kind == OnKind::Schedule => IN_WINDOW,
+        Some(period) if matches!(period.kind, OnKind::Schedule | OnKind::Upkeep) => IN_WINDOW,
         Some(_) => OTHER_REASON,
         None if open_windows.any(|window| backup_may_run(window)) => MAYBE_ON,
         None => EMPTY,
@@ -609,7 +610,8 @@ policies:
             closes: None,
             cheapest: None,
             paused: false,
-            chore: None,
+            open: false,
+            upkeep: false,
             remaining: Vec::new(),
         };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };

@@ -111,6 +111,7 @@ fn letter(kind: OnKind) -> char {
     match kind {
         OnKind::AlwaysOn => 'O',
         OnKind::Schedule => 'S',
+        OnKind::Upkeep => 'K',
         OnKind::Person => 'R',
         OnKind::InUse => 'U',
         OnKind::Guests => 'G',

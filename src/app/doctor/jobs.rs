@@ -7,7 +7,7 @@ use spot_planner::facts::input::foreign_backups::ForeignBackups;
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::hibernated_backups;
 use spot_planner::plan::{
-    VoteOutlook, missed, moved_from_node, plan_without_journal, voters_without_journal,
+    Outlook, missed, moved_from_node, plan_without_journal, voters_without_journal,
 };
 use spot_policy::Policy;
 
@@ -114,7 +114,7 @@ async fn high_availability(
 fn backups(
     doctor: &DoctorContext<'_>,
     policy: &Policy,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     findings: &mut DoctorFindings,
 ) {
     let mut results =

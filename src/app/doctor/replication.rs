@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use spot_advise::replication::ReplicationCheck;
 use spot_messages::phrase;
 use spot_model::HostName;
-use spot_planner::plan::VoteOutlook;
+use spot_planner::plan::Outlook;
 use spot_policy::{Policy, zones};
 use spot_pve::{ReplicationFailure, SurveyedJob};
 
@@ -20,7 +20,7 @@ const READY_AFTER_BOOT: Duration = Duration::from_mins(10);
 pub(super) async fn replication(
     doctor: &DoctorContext<'_>,
     policy: &Policy,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     api_host: &HostName,
     findings: &mut DoctorFindings,
 ) {

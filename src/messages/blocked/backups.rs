@@ -5,17 +5,17 @@ use crate::Row;
 pub(super) const ROWS: &[Row] = &[
     (
         "backups_unseen",
-        "{host} stays on for schedule {policy}, because the backup jobs cannot be read ({why})",
+        "{host} stays on for {schedule}, because the backup jobs cannot be read ({why})",
         "spot asks again; `spot doctor` checks the connection and the API token",
     ),
     (
         "backups_unseen/off",
-        "schedule {policy} may not wake {host} in time: the backup jobs cannot be read ({why})",
+        "{schedule} may not wake {host} in time: the backup jobs cannot be read ({why})",
         "spot asks again; `spot doctor` checks the connection and the API token",
     ),
     (
         "backups_unseen/untimed",
-        "{host} stays on for schedule {policy}, because PVE shows no next run for job {id}",
+        "{host} stays on for {schedule}, because PVE shows no next run for job {id}",
         "open {id} under Datacenter → Backup, check its schedule, and save it",
     ),
     (
@@ -225,7 +225,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "backup_wake",
-        "{host} was shut down manually, but spot wakes it at {at} for a backup (schedule {policy})",
+        "{host} was shut down manually, but spot wakes it at {at} for a backup ({schedule})",
         "to keep it off, for example while you work on it: [spot drain {host}]",
     ),
 ];

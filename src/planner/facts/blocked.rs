@@ -130,6 +130,11 @@ impl Blocked {
     /// A value of `part`: the unknown task began before the service started.
     pub const BEFORE_START: &str = "before_start";
 
+    /// When it ends, if that is known.
+    pub fn end(&self) -> Option<Timestamp> {
+        self.until.filter(|_| !self.code.is_retried())
+    }
+
     pub fn temporary<T>(self) -> PlanResult<T> {
         Err(Blocker::Temporary(self))
     }

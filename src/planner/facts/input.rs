@@ -8,6 +8,8 @@ pub mod host_mounts;
 pub mod identity;
 mod job_storages;
 pub(crate) mod later_backups;
+pub mod own_times;
+pub mod repeated_runs;
 pub mod server_lookups;
 pub mod storage_links;
 pub mod storage_servers;

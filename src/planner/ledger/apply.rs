@@ -286,8 +286,10 @@ impl Ledger {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
             Entry::BackupOver { upid, how, .. } => self.backups.ended(upid, how),
-            Entry::BackupNeedsChanged { host, jobs } => self.backups.wakes.set_needs(host, jobs),
-            Entry::UsedSinceBackup { host } => self.backups.wakes.outdate_host(host),
+            Entry::BackupNeedsChanged { host, jobs, guests } => {
+                self.backups.wakes.set_needs(host, jobs, guests);
+            }
+            Entry::UsedSinceBackup { host, wait } => self.backups.wakes.outdate_host(host, *wait),
 
             // Operations and blocks.
             Entry::Begun { id, purpose, .. } => self.begin_operation(at, *id, purpose),

@@ -2,12 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 
 /// For each job that needs one host: the hosts whose backup needs it. It is among them itself if
 /// the job covers guests that sleep with it.
 pub type JobNeeds = BTreeMap<String, BTreeSet<HostName>>;
+
+/// The guests of one host that each job covers.
+pub type CoveredGuests = BTreeMap<String, BTreeSet<Vmid>>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -15,6 +19,11 @@ pub struct BackupWakes {
     needs: BTreeMap<HostName, JobNeeds>,
     /// The jobs that have begun on each host since it was last in use, and get no retry.
     up_to_date: BTreeMap<HostName, BTreeSet<String>>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    covered: BTreeMap<HostName, CoveredGuests>,
+    /// The last wait for a guest that has made a backup due, unless there was other use since.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    waits: BTreeMap<HostName, Timestamp>,
 }
 
 impl BackupWakes {
@@ -40,11 +49,28 @@ impl BackupWakes {
         self.up_to_date.contains_key(host)
     }
 
+    pub fn covered_on(&self, host: &HostName) -> Option<&CoveredGuests> {
+        self.covered.get(host)
+    }
+
+    pub fn last_wait(&self, host: &HostName) -> Option<Timestamp> {
+        self.waits.get(host).copied()
+    }
+
     pub(super) fn is_up_to_date(&self, host: &HostName, job: &str) -> bool {
         self.up_to_date.get(host).is_some_and(|jobs| jobs.contains(job))
     }
 
-    pub(super) fn set_needs(&mut self, host: &HostName, jobs: &JobNeeds) {
+    /// A guest that a job newly covers makes that job due.
+    pub(super) fn set_needs(&mut self, host: &HostName, jobs: &JobNeeds, guests: &CoveredGuests) {
+        let before = self.covered.insert(host.clone(), guests.clone()).unwrap_or_default();
+        self.covered.retain(|_, jobs| !jobs.is_empty());
+        for (job, covered) in guests {
+            if before.get(job).is_some_and(|known| !covered.is_subset(known)) {
+                self.outdate_job(job, Some(host));
+            }
+        }
+
         self.needs.insert(host.clone(), jobs.clone());
         self.needs.retain(|_, jobs| !jobs.is_empty());
     }
@@ -56,8 +82,12 @@ impl BackupWakes {
         }
     }
 
-    pub(super) fn outdate_host(&mut self, host: &HostName) {
+    pub(super) fn outdate_host(&mut self, host: &HostName, wait: Option<Timestamp>) {
         self.up_to_date.remove(host);
+        match wait {
+            Some(since) => self.waits.insert(host.clone(), since),
+            None => self.waits.remove(host),
+        };
     }
 
     /// Forgets the last run of `job`: on one `host`, or else everywhere.

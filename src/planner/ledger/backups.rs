@@ -14,10 +14,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{
-    BackupDefaults, BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask,
-    is_success,
+    BackupDefaults, BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, NeededHosts,
+    ObservedTask, is_success,
 };
 
+use super::Ledger;
 use super::backup_results::JobResult;
 use super::backup_wakes::BackupWakes;
 
@@ -91,6 +92,21 @@ impl BackupSlot {
     fn fits(&self, host: &HostName, started: Timestamp) -> bool {
         let is_for_host = self.node.as_ref().is_none_or(|node| node == host);
         is_for_host && self.at <= started + CLOCK_SKEW && started <= self.at + MAX_START_DELAY
+    }
+}
+
+impl Ledger {
+    /// Whether the guests of `host` differ from their last backup by `job`. A run that is about to
+    /// begin there counts as made.
+    pub fn is_outdated_after_present_run(
+        &self,
+        host: &HostName,
+        job: &str,
+        now: Timestamp,
+    ) -> bool {
+        let is_about_to_begin =
+            self.host(host).member && self.backups.awaited(now).any(|(due, _)| due.id == job);
+        !self.backups.wakes.is_up_to_date(host, job) && !is_about_to_begin
     }
 }
 
@@ -222,6 +238,11 @@ impl Backups {
         }
     }
 
+    /// Whether the run of `job` that is due `at` that time is no longer to come.
+    pub fn has_fallen_due(&self, job: &str, at: Timestamp, now: Timestamp) -> bool {
+        at <= now || self.last_due.get(job) == Some(&at)
+    }
+
     /// Whether `job` has backed up the guests of `host`, and that host has not been in use since.
     pub fn is_up_to_date(&self, host: &HostName, job: &str) -> bool {
         self.wakes.is_up_to_date(host, job) && !self.runs_on(job, host)
@@ -234,14 +255,15 @@ impl Backups {
     }
 
     /// The hosts that the jobs need, by the storage that they write to.
-    pub fn needed_hosts(&self) -> BTreeMap<&str, BTreeSet<&HostName>> {
-        let mut needed: BTreeMap<&str, BTreeSet<&HostName>> = BTreeMap::new();
-        for job in &self.jobs {
+    pub fn needed_hosts(&self) -> BTreeMap<&str, NeededHosts<'_>> {
+        let mut by_storage: BTreeMap<&str, NeededHosts<'_>> = BTreeMap::new();
+        for job in self.jobs.iter().filter(|job| self.wakes.needed_by(&job.id).next().is_some()) {
             let Some(storage) = &job.storage else { continue };
-            let hosts = self.wakes.needed_by(&job.id).map(|(host, _)| host);
-            needed.entry(storage).or_default().extend(hosts);
+            let needed = by_storage.entry(storage).or_default();
+            needed.jobs.push(&job.id);
+            needed.hosts.extend(self.wakes.needed_by(&job.id).map(|(host, _)| host));
         }
-        needed
+        by_storage
     }
 
     pub(super) fn mark_begun(&mut self, job: &str, due: Timestamp) {
@@ -313,6 +335,7 @@ impl Backups {
             .iter()
             .filter(is_awaited)
             .map(|slot| BackupRun {
+                job: slot.job.clone(),
                 storage: slot.storage.clone(),
                 stage: BackupStage::Due(slot.at),
                 schedule: job_of(slot)
@@ -335,8 +358,10 @@ impl Backups {
                 // A running backup counts from the time it was due. Otherwise its window would seem
                 // to open a second time when the task starts.
                 let since = slots.clone().map(|slot| slot.at).fold(backup.started, Timestamp::min);
+                let job = slots.clone().next().map(|slot| slot.job.clone()).unwrap_or_default();
                 let spared_by_all = slots.map(&spares).reduce(|all, next| &all & &next);
                 runs.push(BackupRun {
+                    job,
                     spares: spared_by_all.unwrap_or_default(),
                     ..BackupRun::new(storage, BackupStage::Running { since })
                 });

@@ -796,10 +796,16 @@ pub enum Entry {
     BackupNeedsChanged {
         host: HostName,
         jobs: super::backup_wakes::JobNeeds,
+        /// The guests of that host which each of these jobs covers.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        guests: super::backup_wakes::CoveredGuests,
     },
     /// The host is in use, so its guests may differ from their last backup.
     UsedSinceBackup {
         host: HostName,
+        /// Since when its sleep has waited for a guest, if that is the only use.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        wait: Option<Timestamp>,
     },
     /// More is known about the last run of a backup job.
     BackupJudged {

@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::Text;
+use spot_messages::{ReasonCode, Text};
 use spot_model::Vmid;
 
 /// The kinds of causes. If several hold, the first one counts: the hours that the owner has asked
@@ -15,6 +15,9 @@ pub enum OnKind {
     AlwaysOn,
     /// A window or a signal of a policy.
     Schedule,
+    /// A backup job, a ZFS scrub or the renewal of a certificate. The journal has these as
+    /// `Schedule`, with the code `upkeep`.
+    Upkeep,
     /// A lease, the power button, or a guest that a person started.
     Person,
     /// A door, a wake-up packet, or load.
@@ -43,7 +46,18 @@ pub struct OnCause {
     pub remedy: Text,
 }
 
+impl OnKind {
+    /// Whether the guests of a host that is on for this may change, so that a backup becomes due.
+    pub fn is_use(self) -> bool {
+        !matches!(self, OnKind::Upkeep | OnKind::Blocked | OnKind::Switching)
+    }
+}
+
 impl OnCause {
+    pub fn shown_kind(&self) -> OnKind {
+        if self.code == ReasonCode::Upkeep.as_str() { OnKind::Upkeep } else { self.kind }
+    }
+
     /// Whether both are the same cause, so that their hours are added up. Sentences about blocks,
     /// the pool and votes can change over time, and are ignored. Other sentences are compared,
     /// because they name the policy, the person or the guest.

@@ -131,6 +131,11 @@ impl Reason {
         self.for_backups() || self.source == ReasonSource::Upkeep
     }
 
+    /// Whether `upkeep` implies it, so that the owner has written no schedule for it.
+    pub fn is_upkeep(&self) -> bool {
+        self.is_for_backups_or_upkeep() && self.schedule.is_none()
+    }
+
     /// Whether it exists only because a guest was started for its maintenance.
     pub fn is_from_maintenance(&self, ledger: &Ledger) -> bool {
         let GuestScope::Only(guest) = self.guests else { return false };

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::coded;
+use spot_messages::{coded, phrase};
 use spot_model::{HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{HostSettings, Rule, ScheduledWindow};
@@ -88,12 +88,23 @@ fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWind
 }
 
 fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
-    let is_upkeep = facts.policy.upkeep_backups.iter().any(|rule| rule.name == policy);
+    let is_upkeep = facts.policy.is_upkeep(policy);
+    // The rule that `upkeep` implies is for all jobs that write to one storage.
+    let job = facts
+        .policy
+        .backups(host)
+        .find(|(name, _)| is_upkeep && *name == policy)
+        .and_then(|(_, jobs)| jobs.job_at(&facts.backups, host, opening.opens));
+    let title = match job {
+        Some(job) => phrase!(REASONS, "window/upkeep", job),
+        None => facts.policy.title_of(policy),
+    };
+
     let (source, sentence) = if opening.opens <= facts.now {
         let (code, _) = coded!(REASONS, "window", policy);
-        (ReasonSource::Window, (code, facts.policy.title_of(policy)))
+        (ReasonSource::Window, (code, title))
     } else if is_upkeep {
-        (ReasonSource::Ahead, coded!(REASONS, "ahead/upkeep", upkeep = policy))
+        (ReasonSource::Ahead, coded!(REASONS, "ahead/upkeep", upkeep = title))
     } else {
         (ReasonSource::Ahead, coded!(REASONS, "ahead", policy))
     };

@@ -15,10 +15,11 @@ use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
 use spot_policy::{HostSettings, Policy, Rule, stretches};
 
-use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
-use super::week::{HostHours, Outlook, with_pauses};
+use super::week::{HostHours, with_pauses};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
-use crate::ledger::upkeep::Chore;
+use crate::facts::input::later_backups::with_later_runs;
+use crate::plan::Timeline;
+use crate::plan::timeline::{ASSUMED_BACKUP, BackupWake};
 use crate::reasons::upkeep::UpkeepWindow;
 
 /// The longest agenda in days, which is also how far windows are computed.
@@ -157,9 +158,12 @@ pub struct WindowView {
     /// If only a part of it is skipped: the times in which it still applies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remaining: Vec<WindowPart>,
-    /// The upkeep that it is for, if any. It is known only in the service's process.
-    #[serde(skip)]
-    pub chore: Option<Chore>,
+    /// It is a wake for a backup that comes only if the host is used before, which is not certain.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub open: bool,
+    /// No schedule names it: it is for a backup job, a ZFS scrub or the renewal of a certificate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub upkeep: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -174,16 +178,18 @@ const A_DAY: Duration = Duration::from_secs(24 * 3600);
 
 impl WindowView {
     /// The name of the window's policy, followed by the price of its hours and by whether it is
-    /// skipped.
+    /// skipped or uncertain.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
-        let skipped = self.how_skipped().map_or(String::new(), |words| format!(" ({words})"));
-        format!("{}{price}{skipped}", self.policy)
+        let remark = self.remark().map_or(String::new(), |words| format!(" ({words})"));
+        format!("{}{price}{remark}", self.policy)
     }
 
-    fn how_skipped(&self) -> Option<&'static str> {
+    fn remark(&self) -> Option<&'static str> {
         if self.paused {
             Some("skipped")
+        } else if self.open {
+            Some("if needed")
         } else {
             (!self.remaining.is_empty()).then_some("partly skipped")
         }
@@ -209,8 +215,21 @@ impl WindowView {
             cheapest: None,
             paused: false,
             remaining: Vec::new(),
-            chore: None,
+            open: false,
+            upkeep: false,
         }
+    }
+
+    /// The wakes for backups of a `timeline`, each marked if a pause skips it.
+    pub(super) fn backup_wakes(timeline: &Timeline) -> impl Iterator<Item = WindowView> {
+        timeline.backup_wakes().iter().map(|BackupWake { at, host, title, is_certain, .. }| {
+            WindowView {
+                paused: timeline.pauses(host).iter().any(|pause| pause.contains(at)),
+                open: !is_certain,
+                upkeep: true,
+                ..WindowView::new(host, title.clone(), Opening { opens: *at, closes: None })
+            }
+        })
     }
 
     /// A lease that begins later.
@@ -231,7 +250,7 @@ impl WindowView {
         }
     }
 
-    /// The next window for `host` under any policy.
+    /// The next window for `host` under any policy, or for the next run of one of these `backups`.
     pub fn next(
         policy: &Policy,
         host: &HostName,
@@ -247,7 +266,7 @@ impl From<&UpkeepWindow> for WindowView {
     fn from(window: &UpkeepWindow) -> WindowView {
         let (_, sentence) = window.coded();
         let opening = Opening { opens: window.opens, closes: Some(window.closes) };
-        WindowView { chore: Some(window.chore), ..WindowView::new(&window.host, sentence, opening) }
+        WindowView { upkeep: true, ..WindowView::new(&window.host, sentence, opening) }
     }
 }
 
@@ -279,7 +298,8 @@ impl QuietView {
 }
 
 impl Agenda {
-    /// Adds the hours in which each host will be on, and marks the windows that are paused.
+    /// Adds the wakes for backups and the hours in which each host will be on, and marks the windows
+    /// that are paused.
     pub fn with_hours(mut self, published: &Published) -> Agenda {
         self.windows =
             self.windows.into_iter().map(|window| with_pauses(window, published)).collect();
@@ -301,17 +321,24 @@ impl Agenda {
             .cloned()
             .collect();
 
-        if self.at < status.at || self.cut_at.is_some() {
+        let covering = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
+        let Some(timeline) = published.timeline(covering.unwrap_or(DAYS_WITH_HOURS)) else {
             return self;
-        }
-        let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
-        let Some(days) = days else { return self };
-        let Some(outlook) = Outlook::of(published, days) else { return self };
+        };
 
-        for host in status.hosts.iter().filter(|host| host.may_sleep()) {
-            let mut hours = outlook.hours(host);
-            hours.periods.retain(|period| self.at < period.until && period.from < end);
-            self.hours.push(hours);
+        let listed_until = self.cut_at.unwrap_or(end);
+        self.windows.extend(
+            WindowView::backup_wakes(&timeline)
+                .filter(|wake| wake.opens < listed_until && self.at <= wake.opens.max(status.at)),
+        );
+        self.windows.sort_by_key(|window| window.opens);
+
+        if covering.is_some() && status.at <= self.at && self.cut_at.is_none() {
+            for host in status.hosts.iter().filter(|host| host.may_sleep()) {
+                let mut hours = timeline.hours(&host.name);
+                hours.periods.retain(|period| self.at < period.until && period.from < end);
+                self.hours.push(hours);
+            }
         }
         self
     }
@@ -353,15 +380,14 @@ impl Agenda {
         let backups = with_later_runs(policy, backups, from, end);
 
         let mut list = WindowList { windows: Vec::new(), end, max_len: WINDOWS_AT_MOST };
-        for rule in policy.rules_with_upkeep().filter(|rule| rule.when.is_none()) {
+        for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
             // Take one window more than the list can hold: its opening is the time at which the
             // list is cut.
             let run: Vec<_> =
                 stretches::between(&rule.run, from, list.end).take(list.max_len + 1).collect();
             for host in &rule.hosts {
                 let runs = BackupRun::needing(host, &backups);
-                let jobs =
-                    rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &runs, from, end));
+                let jobs = rule.for_backups.iter().flat_map(|jobs| jobs.windows(&runs, from, end));
                 for opening in merge_with_backups(run.clone(), jobs.collect()) {
                     let window = window_of_rule(rule, host, opening);
                     if window.closes.is_none_or(|closes| from < closes) {
@@ -543,7 +569,8 @@ policies:
                 cheapest: None,
                 paused: false,
                 remaining: Vec::new(),
-                chore: None,
+                open: false,
+                upkeep: false,
             }
         };
         let end = window("z", 60).opens;

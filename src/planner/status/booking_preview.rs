@@ -7,26 +7,21 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{about, list};
-use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
+use spot_model::{Door, DoorTarget, HostName, Vmid};
 use spot_policy::Policy;
 
-use super::backup_runs::{later_runs, with_later_runs};
+use super::backup_costs::{BACKUPS_AFFECTED_WITHIN, is_down_with_host, lost_backups};
 use super::{Agenda, BookingView, HostView, Published, StateCode, week};
-use crate::facts::input::foreign_backups::ForeignBackups;
+use crate::facts::input::later_backups::with_later_runs;
+use crate::facts::input::own_times::without;
 use crate::facts::leases::active_with_ends;
 use crate::facts::power_cycle::end_of_min_on;
 use crate::facts::{Facts, Guest};
 use crate::ledger::{Lease, OffBooking, Server, Wants};
 use crate::plan::hosts::ahead::lead_times;
-use crate::plan::outlook::own_hours::without;
-use crate::plan::{Ending, Plan, VoteOutlook};
+use crate::plan::{Ending, Outlook, Plan, Timeline};
 use crate::reasons::lease;
-use crate::reasons::schedule::time_off::{
-    delayed_window, end_of_whole_days, is_not_ready, last_midnight,
-};
-
-/// Backups that are due later than this after a booking are not affected by its end.
-const BACKUPS_AFFECTED_WITHIN: Duration = Duration::from_hours(12);
+use crate::reasons::schedule::time_off::{delayed_window, end_of_whole_days, last_midnight};
 
 /// The real end of a new booking to be off. It is `until`, except that a booking of whole days gets
 /// its end from `end_of_whole_days`.
@@ -60,11 +55,18 @@ pub fn booking_effects(
     plan: &Plan,
     bookings: &[(&HostName, &OffBooking)],
 ) -> Vec<String> {
+    let Some(end) = bookings.iter().map(|(_, booking)| booking.until).max() else {
+        return Vec::new();
+    };
+    let timeline =
+        &Timeline::as_planned(facts.policy, &facts.backups, &plan.reports.outlook, facts.now..end);
+
     let previews: Vec<_> = bookings
         .iter()
         .map(|(host, booking)| Preview {
             facts,
             plan,
+            timeline,
             host,
             from: booking.from,
             until: booking.until,
@@ -81,7 +83,7 @@ impl Published {
         let booked = now.max(*from)..*until;
         let policy = self.policy.as_deref()?;
 
-        let with_vote = times_with_vote(policy, &self.vote_outlook, now, host, booked.clone());
+        let with_vote = times_with_vote(policy, &self.outlook, now, host, booked.clone());
         if !with_vote.is_empty() {
             let part =
                 if without(booked, &with_vote).is_empty() { "" } else { " for part of that time" };
@@ -90,7 +92,7 @@ impl Published {
             ));
         }
 
-        let why = self.vote_outlook.kept_on_by_guests(host)?;
+        let why = self.outlook.kept_on_by_guests(host)?;
         let is_on = |view: &HostView| view.name == *host && view.state == StateCode::On;
         self.status
             .hosts
@@ -103,7 +105,7 @@ impl Published {
 /// When `host` is on for its vote within `times`.
 fn times_with_vote(
     policy: &Policy,
-    outlook: &VoteOutlook,
+    outlook: &Outlook,
     now: Timestamp,
     host: &HostName,
     times: Range<Timestamp>,
@@ -132,7 +134,9 @@ fn joint_effects(previews: &[Preview<'_>]) -> Vec<String> {
     effects.extend(stopped_guests(previews));
     effects.extend(each().flat_map(Preview::doors));
     effects.extend(each().filter_map(Preview::dependent_guests));
-    effects.extend(missed_backups(previews));
+
+    let off: Vec<_> = each().map(|preview| (preview.host, preview.from..preview.until)).collect();
+    effects.extend(lost_backups(previews[0].facts, previews[0].plan, &off));
     effects
 }
 
@@ -153,26 +157,12 @@ fn stopped_guests(previews: &[Preview<'_>]) -> Option<String> {
     Some(format!("{guests} will not run while {} {are} off", list(hosts)))
 }
 
-/// Hosts that miss the same runs share a sentence.
-fn missed_backups(previews: &[Preview<'_>]) -> Vec<String> {
-    let mut hosts_by_runs = BTreeMap::<String, Vec<&HostName>>::new();
-    for preview in previews {
-        for runs in preview.missed_runs() {
-            hosts_by_runs.entry(runs).or_default().push(preview.host);
-        }
-    }
-
-    hosts_by_runs
-        .into_iter()
-        .map(|(runs, hosts)| format!("{} will miss {runs}", list(hosts)))
-        .collect()
-}
-
 /// A booking to have `host` off `from` one time `until` another, and what is needed to foresee its
 /// effects.
 struct Preview<'a> {
     facts: &'a Facts<'a>,
     plan: &'a Plan,
+    timeline: &'a Timeline,
     host: &'a HostName,
     from: Timestamp,
     until: Timestamp,
@@ -219,22 +209,20 @@ impl Preview<'_> {
 
     /// When the host is on for its vote during the booking.
     fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
-        let Preview { facts, plan, host, from, until } = *self;
-        times_with_vote(facts.policy, &plan.reports.vote_outlook, facts.now, host, from..until)
+        let Preview { facts, plan, host, from, until, .. } = *self;
+        times_with_vote(facts.policy, &plan.reports.outlook, facts.now, host, from..until)
     }
 
     /// One sentence for each other host that must be on for the quorum for longer than it would
     /// without this booking.
     fn replacements(&self) -> Vec<String> {
         let Preview { plan, host, from, until, .. } = *self;
-        let mut unbooked = plan.reports.vote_outlook.clone();
-        if let Some(outlook) = unbooked.hosts.get_mut(host) {
-            outlook.pauses.retain(|pause| pause.end != until || pause.start > from);
-        }
+        let mut unbooked = plan.reports.outlook.clone();
+        unbooked.remove_pauses(host, &(from..until));
         let usual = self.voting_times(&unbooked);
 
         let mut sentences = Vec::new();
-        for (voter, time) in self.voting_times(&plan.reports.vote_outlook) {
+        for (voter, time) in self.voting_times(&plan.reports.outlook) {
             let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
             if !self.is_booked_together(&voter) && !more.is_zero() {
                 let length = about(more);
@@ -258,7 +246,7 @@ impl Preview<'_> {
     }
 
     /// For how long each host is on for its vote during the booking.
-    fn voting_times(&self, outlook: &VoteOutlook) -> BTreeMap<HostName, Duration> {
+    fn voting_times(&self, outlook: &Outlook) -> BTreeMap<HostName, Duration> {
         let Preview { facts, from, until, .. } = *self;
         let mut times = BTreeMap::<HostName, Duration>::new();
         for (voter, begins, ends) in outlook.periods(facts.policy, facts.now, until, Ending::Early)
@@ -280,7 +268,7 @@ impl Preview<'_> {
 
     fn obstacle(&self) -> Option<String> {
         let Preview { plan, host, .. } = *self;
-        let why = plan.reports.vote_outlook.kept_on_by_guests(host)?;
+        let why = plan.reports.outlook.kept_on_by_guests(host)?;
         Some(format!("once {host} is on, it cannot go off as long as {why}"))
     }
 
@@ -311,15 +299,9 @@ impl Preview<'_> {
             .collect()
     }
 
-    /// When the host is on in spite of the booking.
-    fn times_on(&self) -> Vec<Range<Timestamp>> {
-        let with_lease = self.times_with_lease().into_iter().map(|(_, times)| times);
-        self.times_with_vote().into_iter().chain(with_lease).collect()
-    }
-
     /// Whether the host is off for any part of the booking.
     fn takes_effect(&self) -> bool {
-        !without(self.from..self.until, &self.times_on()).is_empty()
+        self.timeline.hours(self.host).power_off_after(self.from).latest < self.until
     }
 
     fn windows(&self) -> Vec<String> {
@@ -346,7 +328,7 @@ impl Preview<'_> {
 
     fn delayed_window(&self) -> Option<String> {
         let delay = delayed_window(self.facts, self.host, self.until)?;
-        let is_on_at_end = self.times_on().iter().any(|times| self.until <= times.end);
+        let is_on_at_end = self.timeline.is_on_at(self.host, self.until - Duration::from_secs(1));
         (!is_on_at_end).then(|| delay.sentence(self.host))
     }
 
@@ -398,72 +380,6 @@ impl Preview<'_> {
         ))
     }
 
-    /// What the host misses of each backup job, as in `13 runs of the backup job nightly`.
-    fn missed_runs(&self) -> Vec<String> {
-        let facts = self.facts;
-        let times_on = self.times_on();
-
-        facts
-            .ledger
-            .backups
-            .jobs
-            .iter()
-            .filter(|job| job.enabled)
-            .filter(|job| self.is_needed_by(job))
-            .filter_map(|job| {
-                let id = &job.id;
-                let mut missed = self.runs_while_off(job);
-                missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
-                match missed[..] {
-                    [] => None,
-                    [at] => Some(format!("the backup job {id} at {at:.0}")),
-                    ref runs => Some(format!("{} runs of the backup job {id}", runs.len())),
-                }
-            })
-            .collect()
-    }
-
-    /// Whether a backup job needs the host, for its storage or for guests that are down with it.
-    fn is_needed_by(&self, job: &BackupJob) -> bool {
-        let Preview { facts, host, .. } = *self;
-        let Facts { policy, seen, ledger, .. } = *facts;
-        if (ForeignBackups { policy, seen, ledger }).spared_by(job).contains(host) {
-            return false;
-        }
-
-        let has_storage = job.storage.as_ref().is_some_and(|storage| {
-            facts.policy.is_on_for_backups(host, storage)
-                || (facts.policy.leaves_to_upkeep(host, storage)
-                    && ledger.backups.wakes.needed_by(&job.id).any(|(needed, _)| needed == host))
-                || self.storages().contains(&storage)
-        });
-        let runs_on_host = job.node.as_ref().is_none_or(|node| node == host);
-        let has_guests = facts.guests_on(host).any(|guest| {
-            job.whose.includes(guest.vmid, guest.pool.as_deref())
-                && self.is_down_with_host(guest.vmid)
-        });
-        has_storage || (runs_on_host && has_guests)
-    }
-
-    /// The runs of `job` that are due during the booking, or before the host has booted after it.
-    fn runs_while_off(&self, job: &BackupJob) -> Vec<Timestamp> {
-        let Some(next) = job.next_run else { return Vec::new() };
-        let schedule = Some(job.schedule.clone());
-        let run = BackupRun { schedule, ..BackupRun::new("", BackupStage::Due(next)) };
-        let just_before = self.from - Duration::from_secs(1);
-        let later =
-            later_runs(&run, self.facts.policy, just_before, self.until + BACKUPS_AFFECTED_WITHIN)
-                .into_iter()
-                .filter_map(
-                    |run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None },
-                );
-
-        let is_missed = |at: &Timestamp| {
-            self.from <= *at && is_not_ready(self.facts, self.host, self.until, *at)
-        };
-        [next].into_iter().chain(later).filter(is_missed).collect()
-    }
-
     /// The storages that the host serves, itself or by a guest.
     fn storages(&self) -> Vec<&String> {
         let Preview { facts, host, .. } = *self;
@@ -478,21 +394,7 @@ impl Preview<'_> {
 
     /// Whether a guest is on the host, and will not migrate away before it sleeps.
     fn is_down_with_host(&self, vmid: Vmid) -> bool {
-        let Some(guest) = self.facts.guest(vmid) else { return false };
-        if guest.host != *self.host {
-            return false;
-        }
-
-        // A guest that is stopped or pinned is not migrated.
-        if guest.phase.is_stopped() || guest.pinned() {
-            return true;
-        }
-        // Its rule prefers no other host, and lets the guest sleep with this one.
-        let prefers_no_other_host = guest.preferred_hosts().iter().all(|host| host == self.host);
-        if prefers_no_other_host && guest.may_sleep_with_host() {
-            return true;
-        }
-        // The plan has a forecast for each guest that cannot migrate.
-        self.plan.reports.forecasts.iter().any(|forecast| forecast.guest == vmid)
+        self.facts.guest(vmid).is_some_and(|guest| guest.host == *self.host)
+            && is_down_with_host(self.facts, self.plan, vmid)
     }
 }

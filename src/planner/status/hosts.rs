@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
+use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
 use spot_model::request::Move;
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
@@ -16,9 +16,11 @@ use super::{
     BlockView, NextSwitch, OperationView, Price, Problem, ReasonView, Savings, Usage, WindowView,
     power_draw,
 };
+use crate::facts::Blocked;
 use crate::facts::GuestPhase;
+use crate::facts::input::own_times::is_on_within;
 use crate::facts::input::watts;
-use crate::ledger::{AttemptKind, EndedLease, HostRecord, Lease, Ledger, Wants};
+use crate::ledger::{AttemptKind, EndedLease, HostRecord, Lease, Ledger, SHORTEST_SLEEP, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{HostState, MainReason, Plan, WakeStage, is_own_host_joining};
 
@@ -291,20 +293,14 @@ impl BlockView {
         }
     }
 
-    /// Whether `until` is the time of the next try, as after a failure or a refusal of the safety
-    /// check. Nobody knows when such a block ends.
-    pub fn is_retried(&self) -> bool {
-        self.code.tried_again() || matches!(self.code, BlockCode::Evidence | BlockCode::Other(_))
-    }
-
     /// When the block ends, if that is known.
     pub fn end(&self) -> Option<Timestamp> {
-        if self.is_retried() { None } else { self.until }
+        if self.code.is_retried() { None } else { self.until }
     }
 
     /// The words that stand before the time of `until`.
     pub fn until_label(&self) -> &'static str {
-        if self.is_retried() { "next try at" } else { "until" }
+        if self.code.is_retried() { "next try at" } else { "until" }
     }
 }
 
@@ -445,6 +441,21 @@ pub(super) struct StatusInputs<'a> {
 }
 
 impl StatusInputs<'_> {
+    /// A power-off is not tried again at a time at which its host is wanted, so that is not named.
+    pub(super) fn block(&self, block: &Blocked) -> BlockView {
+        let is_wanted_at = |at: &mut Timestamp| {
+            let Some((policy, host)) = self.policy.zip(block.host.as_ref()) else { return false };
+            let is_retried_sleep = block.code.is_retried()
+                && self.seen.is_member(host)
+                && self.plan.desired.get(host).is_some_and(|desired| !desired.wanted());
+            is_retried_sleep && is_on_within(policy, self.ledger, host, *at..*at + SHORTEST_SLEEP)
+        };
+
+        let mut view = BlockView::from(block);
+        view.until.take_if(is_wanted_at);
+        view
+    }
+
     pub(super) fn host(&self, name: &HostName, mode: Mode) -> HostView {
         let settings = self.policy.and_then(|policy| policy.host(name));
         let observed = self.seen.hosts.get(name);
@@ -492,7 +503,7 @@ impl StatusInputs<'_> {
                 .flat_map(|desired| desired.texts())
                 .map(|text| self.explain_pause(name, ReasonView::of(name, text)))
                 .collect(),
-            holds: blocks.map(BlockView::from).collect(),
+            holds: blocks.map(|block| self.block(block)).collect(),
             main_hold,
             serves: self
                 .plan
@@ -593,8 +604,7 @@ impl StatusInputs<'_> {
                 ("dry_run", "spot is in a dry run".to_owned(), text!(WEEK, "change/dry_run"), None)
             }
             MainReason::Blocked(block) => {
-                let end = BlockView::from(block).end();
-                (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), end)
+                (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), block.end())
             }
         };
         Some(ReasonView { code: code.into(), sentence, since: None, until, schedule: None, remedy })

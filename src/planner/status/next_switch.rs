@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 use spot_messages::{ReasonCode, StateCode};
 
 use super::hosts::HostView;
-use super::week::{DAYS, HostHours, Outlook, WeekPeriod, is_paused, time_words};
+use super::week::{DAYS, HostHours, Timeline, WeekPeriod, is_paused, time_words};
 use super::{Published, ReasonView, Status, WindowView};
 use crate::ledger::{OnKind, WINDOW_COUNTS_AS_OPEN};
+use crate::plan::timeline::SHOWN_LEAD;
 
 /// What happens to a host next if nobody intervenes. In a dry run it is what would happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -36,8 +37,8 @@ impl Published {
 
     /// Sets `next_switch`, `next_reason` and `skips_window_at` of these hosts.
     pub fn add_forecast(&self, hosts: &mut [HostView]) {
-        if let Some(outlook) = Outlook::of(self, DAYS) {
-            outlook.add_next_switches(hosts, self.status.at);
+        if let Some(timeline) = self.timeline(DAYS) {
+            timeline.add_next_switches(hosts, self.status.at);
         }
         for host in hosts {
             host.skips_window_at = self.window_skipped_after_down(host);
@@ -52,9 +53,9 @@ impl Published {
     }
 }
 
-impl Outlook<'_> {
+impl Timeline {
     /// Sets `next_switch` and `next_reason` of these hosts, for a caller that already has the
-    /// outlook. Unlike [`Published::add_forecast`], it does not set `skips_window_at`.
+    /// timeline. Unlike [`Published::add_forecast`], it does not set `skips_window_at`.
     pub fn add_next_switches(&self, hosts: &mut [HostView], now: Timestamp) {
         for host in hosts.iter_mut().filter(|host| host.switchable()) {
             // A test wake powers the host off now, whatever its hours are.
@@ -62,7 +63,7 @@ impl Outlook<'_> {
                 continue;
             }
 
-            let hours = self.hours(host);
+            let hours = self.hours(&host.name);
             // The vote returns only after the power-off that is due now.
             let gets_vote_back = hours
                 .periods
@@ -74,6 +75,10 @@ impl Outlook<'_> {
 
             host.next_switch = next_switch(&host.state, &hours, now, self.end())
                 .filter(|switch| !is_before_end_of_door(host, switch));
+            // The plan has the wake for the next window, but the host may be needed before.
+            if let Some(NextSwitch::On { at, certain: true, .. }) = host.next_switch {
+                host.ahead.take_if(|ahead| at + SHOWN_LEAD < ahead.wakes_at);
+            }
             host.next_reason =
                 next_reason(host, &hours, now, self.is_kept_on_by_guests(&host.name));
             host.stays_on_for = stays_on_for(host, &hours);

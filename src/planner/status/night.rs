@@ -8,7 +8,6 @@ use spot_policy::GuestTraits;
 
 use super::hosts::StatusInputs;
 use super::{HostView, ImmobileGuestView, Status};
-use crate::facts::Blocked;
 use crate::plan::Carrier;
 use crate::reasons::CarriedGuests;
 
@@ -36,26 +35,13 @@ impl CarrierView {
         }
     }
 
-    pub(super) fn of(
-        Carrier { host, carries, obstacle }: &Carrier,
-        inputs: &StatusInputs<'_>,
-    ) -> CarrierView {
-        let (_, carried) = carries.coded();
-        let (why, remedy) = match obstacle {
-            Some((guest, Blocked { sentence, remedy, .. })) if carries.guests == [*guest] => {
-                (format!("guest {guest} {sentence}"), remedy.to_string())
-            }
-            Some((guest, Blocked { sentence, remedy, .. })) => {
-                (format!("{carried}; guest {guest} {sentence}"), remedy.to_string())
-            }
-            None => (carried, remedy(carries, inputs)),
+    pub(super) fn of(carrier: &Carrier, inputs: &StatusInputs<'_>) -> CarrierView {
+        let Carrier { host, carries, obstacle } = carrier;
+        let remedy = match obstacle {
+            Some((_, block)) => block.remedy.to_string(),
+            None => remedy(carries, inputs),
         };
-
-        let sentence = if inputs.seen.is_member(host) {
-            phrase!(REASONS, "night", host, why)
-        } else {
-            format!("{host} is to be woken in place of a more expensive host: {why}")
-        };
+        let sentence = carrier.sentence(inputs.seen);
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
 }

@@ -2,22 +2,16 @@
 //! next seven, and which one change would save most.
 
 mod cause;
-mod claims;
-mod hours;
 mod past;
-mod planned;
 mod skipped;
-mod uncertain;
 mod use_end;
 
 use std::time::Duration;
 
 pub use cause::{cause_for_block, cause_for_reason, on_cause};
-pub use hours::{HostHours, PowerOffTime, time_words};
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
 pub use past::OnTimes;
-pub use planned::Outlook;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 pub(super) use skipped::{is_paused, with_pauses};
@@ -27,6 +21,7 @@ pub use use_end::HoursAfterUse;
 
 use super::{Published, VERSION};
 use crate::ledger::{OnCause, OnKind};
+pub use crate::plan::timeline::{HostHours, PowerOffTime, Timeline, WeekPeriod, time_words};
 
 /// How many days the report covers before now, and how many after.
 pub const DAYS: u32 = 7;
@@ -74,23 +69,6 @@ pub struct UnobservedTime {
     pub until: Timestamp,
 }
 
-/// A period in which a host is on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct WeekPeriod {
-    pub from: Timestamp,
-    pub until: Timestamp,
-    pub kind: OnKind,
-    pub sentence: String,
-    /// The host may be on, but that depends on something whose end nobody knows, such as a guest in
-    /// use, a backup or a signal. `until` then only says how far the period is drawn.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub open: bool,
-    /// It belongs to a window that lasts until its backups have ended. This is known only in the
-    /// service's process.
-    #[serde(skip)]
-    pub ends_with_backup: bool,
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CauseTotal {
     pub kind: OnKind,
@@ -122,7 +100,7 @@ impl Week {
         let from = status.at.checked_sub(LENGTH).unwrap_or(Timestamp::MIN);
         let until = forecast_end(status.at);
 
-        let outlook = Outlook::of(published, DAYS);
+        let timeline = published.timeline(DAYS);
         let hosts: Vec<HostWeek> = status
             .hosts
             .iter()
@@ -130,8 +108,8 @@ impl Week {
             .map(|host| {
                 let times = times.hosts.get(&host.name).map(Vec::as_slice).unwrap_or_default();
                 let (past, causes) = past_periods_and_totals(times, from, status.at);
-                let planned =
-                    outlook.as_ref().map(|outlook| outlook.hours(host).periods).unwrap_or_default();
+                let hours = timeline.as_ref().map(|timeline| timeline.hours(&host.name));
+                let planned = hours.map(|hours| hours.periods).unwrap_or_default();
                 HostWeek { host: host.name.clone(), past, planned, causes }
             })
             .collect();
@@ -193,7 +171,7 @@ fn past_periods_and_totals(
         WeekPeriod {
             from,
             until,
-            kind: cause.kind,
+            kind: cause.shown_kind(),
             sentence,
             open: false,
             ends_with_backup: false,
@@ -215,7 +193,8 @@ fn past_periods_and_totals(
 
     sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
     let totals = sums.into_iter().map(|CauseSum { cause, seconds, watt_seconds }| {
-        let OnCause { kind, code, guest, sentence, remedy } = cause.clone();
+        let kind = cause.shown_kind();
+        let OnCause { code, guest, sentence, remedy, .. } = cause.clone();
         let watt_hours = watt_seconds.map(|watt_seconds| watt_seconds / 3600);
         CauseTotal { kind, code, guest, sentence, remedy, seconds, watt_hours }
     });
@@ -234,8 +213,10 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
 
     let by_energy = changeable.iter().all(|(_, total)| total.watt_hours.is_some());
     let (host, total) = changeable.into_iter().max_by_key(|(_, total)| {
-        let is_unrequested =
-            !matches!(total.kind, OnKind::Schedule | OnKind::Person | OnKind::InUse);
+        let is_unrequested = !matches!(
+            total.kind,
+            OnKind::Schedule | OnKind::Upkeep | OnKind::Person | OnKind::InUse
+        );
         let watt_hours = if by_energy { total.watt_hours } else { None };
         (is_unrequested, watt_hours, total.seconds)
     })?;
@@ -243,21 +224,6 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
     let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
     let sentence = format!("{host} was on for {}{energy}: {}", total.hours(), total.sentence);
     Some(BestChange { host: host.clone(), sentence, remedy: total.remedy.clone() })
-}
-
-impl WeekPeriod {
-    /// Appends this period to `periods`, or extends the last one if this continues it.
-    fn append_to(self, periods: &mut Vec<WeekPeriod>) {
-        if let Some(last) = periods.last_mut()
-            && last.until == self.from
-            && last.sentence == self.sentence
-            && last.open == self.open
-        {
-            last.until = self.until;
-        } else {
-            periods.push(self);
-        }
-    }
 }
 
 impl CauseTotal {
@@ -283,6 +249,7 @@ pub fn kind_name(kind: OnKind) -> String {
     match kind {
         OnKind::AlwaysOn => "always on".to_owned(),
         OnKind::Schedule => "schedule".to_owned(),
+        OnKind::Upkeep => "backup or upkeep".to_owned(),
         OnKind::Person => "requested or manual".to_owned(),
         OnKind::InUse => "in use".to_owned(),
         // This includes the hours in which Ceph needs a host.

@@ -129,8 +129,14 @@ impl Published {
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let now = self.status.at;
         let policy = self.policy.as_deref();
-        let scheduled =
-            policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
+        let scheduled = policy.and_then(|policy| {
+            let mut written = self.backups.clone();
+            written.retain(|run| policy.is_on_for_backups(host, &run.storage));
+            WindowView::next(policy, host, now, &written)
+        });
+        let backup = self.timeline(week::DAYS).and_then(|timeline| {
+            WindowView::backup_wakes(&timeline).find(|wake| wake.host == *host && now < wake.opens)
+        });
         let booked = self.status.booked_windows().into_iter().find(|window| window.host == *host);
         let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
 
@@ -138,8 +144,9 @@ impl Published {
             .into_iter()
             .chain(booked)
             .chain(upkeep.cloned())
-            .min_by_key(|window| window.opens)
-            .map(|window| week::with_pauses(window, self));
+            .map(|window| week::with_pauses(window, self))
+            .chain(backup)
+            .min_by_key(|window| window.opens);
         Some(WhyView { next_window, ..self.status.why(host)? })
     }
 }

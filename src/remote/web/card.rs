@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode, list, phrase};
 use spot_planner::ledger::{OnKind, Wants};
-use spot_planner::status::week::{HostHours, HoursAfterUse, Outlook};
+use spot_planner::status::week::{HostHours, HoursAfterUse, Timeline};
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
@@ -20,7 +20,7 @@ use super::{
 pub(super) fn cards(
     ctx: &PageContext<'_>,
     hosts: &[HostView],
-    outlook: Option<&Outlook<'_>>,
+    timeline: Option<&Timeline>,
 ) -> Markup {
     let mut cards = Vec::new();
     let mut bars = Vec::new();
@@ -29,7 +29,9 @@ pub(super) fn cards(
         let if_idle = after_use.as_ref().and_then(|after_use| forecast_if_idle(ctx, after_use));
         let hours = match after_use {
             Some(after_use) => Some(after_use.hours),
-            None => outlook.filter(|_| host.may_sleep()).map(|outlook| outlook.hours(host)),
+            None => {
+                timeline.filter(|_| host.may_sleep()).map(|timeline| timeline.hours(&host.name))
+            }
         };
         cards.push(card(ctx, host, if_idle, hours.as_ref()));
         bars.extend(hours);

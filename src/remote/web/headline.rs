@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, list, phrase};
-use spot_planner::status::week::Outlook;
+use spot_planner::status::week::Timeline;
 use spot_planner::status::{BlockView, HostView, ModeCode, Problem, StateCode, Status, escaped};
 
 use super::buttons::turning_off_since;
@@ -190,7 +190,7 @@ pub(super) struct NextChange {
 }
 
 /// The next change that depends only on the time. It is read from the same hours as `/week` shows.
-pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<NextChange> {
+pub(super) fn next_change(status: &Status, timeline: &Timeline) -> Option<NextChange> {
     // Nothing is switched as planned without data or quorum.
     if status.quorate != Some(true)
         || status.trouble.is_some()
@@ -204,8 +204,8 @@ pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<Next
     for host in
         status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
     {
-        let change = outlook.hours(host).next_change(status.at);
-        if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < outlook.end()) {
+        let change = timeline.hours(&host.name).next_change(status.at);
+        if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < timeline.end()) {
             ahead.entry(change).or_default().push(host);
         }
     }

@@ -14,7 +14,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use serde_json::{Map, Value, json};
 use spot_messages::{list, phrase};
-use spot_planner::status::week::{DAYS, Outlook};
+use spot_planner::status::week::DAYS;
 use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, VERSION, about};
 use spot_service::problems::{MonitorAnswer, host_fault, listed_fault, monitor_answer};
 use tokio::time::Instant;
@@ -156,8 +156,8 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::state_sentence(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
 
-    let outlook = Outlook::of(&ctx.published, DAYS);
-    let next = outlook.and_then(|outlook| headline::next_change(status, &outlook));
+    let timeline = ctx.published.timeline(DAYS);
+    let next = timeline.and_then(|timeline| headline::next_change(status, &timeline));
     let next_text = next
         .as_ref()
         .map(|NextChange { at, description }| ctx.localise(&format!("{description} at {at:.0}")));

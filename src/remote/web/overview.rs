@@ -9,7 +9,7 @@ use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::BlockCode;
 use spot_messages::problems::Flag;
-use spot_planner::status::week::{DAYS, Outlook};
+use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     HereCode, ServiceTrouble, StateCode, Status, VotesView, about, escaped,
 };
@@ -33,11 +33,11 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     };
 
     let mut hosts = ctx.status().hosts.clone();
-    let outlook = Outlook::of(&ctx.published, DAYS);
-    if let Some(outlook) = &outlook {
-        outlook.add_next_switches(&mut hosts, ctx.status().at);
+    let timeline = ctx.published.timeline(DAYS);
+    if let Some(timeline) = &timeline {
+        timeline.add_next_switches(&mut hosts, ctx.status().at);
     }
-    let next = outlook.as_ref().and_then(|outlook| next_change(ctx.status(), outlook));
+    let next = timeline.as_ref().and_then(|timeline| next_change(ctx.status(), timeline));
 
     let body = html! {
         (headline(&ctx, next))
@@ -46,7 +46,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
             @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and the policy names no host." } } @else {
-                (card::cards(&ctx, &hosts, outlook.as_ref()))
+                (card::cards(&ctx, &hosts, timeline.as_ref()))
             }
         }
         (now::now(&ctx, &past))

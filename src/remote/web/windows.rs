@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::civil::Date;
 use maud::{Markup, html};
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{Agenda, WindowView, escaped};
@@ -61,6 +61,9 @@ pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup 
                 }
                 (backup_wakes(ctx, &for_backups, backup))
             }
+            @if ctx.published.policy.iter().any(|policy| !policy.upkeep_backups.is_empty()) {
+                p.small { (phrase!(WEEK, "backup_wakes")) }
+            }
             (policy_editing::how_to_change(ctx, "the regular hours"))
             @for door in ctx.status().doors.iter().filter(|door| door.host.is_some()) {
                 p.small {
@@ -92,9 +95,10 @@ fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
 
 /// Whether the window is only for a backup, which gives it no end.
 pub(super) fn is_for_backups(ctx: &PageContext<'_>, window: &WindowView) -> bool {
-    let mut rules = ctx.published.policy.iter().flat_map(|policy| policy.rules_with_upkeep());
+    let mut rules = ctx.published.policy.iter().flat_map(|policy| policy.rules());
     window.closes.is_none()
-        && rules.any(|rule| rule.name == window.policy && rule.for_backups.is_some())
+        && (window.upkeep
+            || rules.any(|rule| rule.name == window.policy && rule.for_backups.is_some()))
 }
 
 /// The wakes for backups are alike from day to day, so they share one row that can be opened.
@@ -115,7 +119,7 @@ fn backup_wakes(
                     @if skipped > 0 { ", " (skipped) " skipped" } ") "
                     span.small {
                         (list(&hosts))
-                        @if let Some(next) = next { ", next at " (ctx.when(next.opens)) }
+                        @if let Some(next) = next { ", next at " (ctx.when(next.opens)) @if next.open { " if needed" } }
                     }
                 }
                 (by_day(ctx, windows, backup))
@@ -187,6 +191,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
                     (escaped(&window.policy))
                     @if let Some(price) = &window.cheapest { " (" (escaped(price)) ")" }
                     @if !window.remaining.is_empty() { " (partly skipped)" }
+                    @if window.open && !window.paused { " (if needed)" }
                 }
             }
             @if window.paused { span.badge { "skipped" } }

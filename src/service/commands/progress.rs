@@ -26,7 +26,7 @@ use spot_planner::facts::Blocked;
 use spot_planner::ledger::{Entry, Ledger, Pause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, GuestScope, Reason, ReasonSource};
-use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
+use spot_planner::status::{CommandState, CommandView, CommandWant, HostView, Published};
 use spot_policy::Policy;
 
 use crate::journal::StoredEntry;
@@ -100,6 +100,8 @@ pub(crate) struct TurnSnapshot<'a> {
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
     pub hosts: &'a [HostView],
+    /// What the timeline is made from.
+    pub published: Option<&'a Published>,
     /// The entries journaled in this turn.
     pub entries: &'a [StoredEntry],
     pub now: Timestamp,

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::OnKind;
 use spot_planner::status::Published;
-use spot_planner::status::week::{DAYS, HostHours, Outlook, WeekPeriod, forecast_end, time_words};
+use spot_planner::status::week::{DAYS, HostHours, Timeline, WeekPeriod, forecast_end, time_words};
 
 /// A request that adds no more than this to a host's time on counts as adding nothing. That happens
 /// when a user repeats `--for 2h` to get two more hours.
@@ -22,7 +22,7 @@ const EARLIER_REQUEST: &str = "your earlier request";
 pub(crate) struct CommandForecast<'a> {
     before: &'a Published,
     after: &'a Published,
-    outlook: Outlook<'a>,
+    timeline: Timeline,
 }
 
 /// How long a host is on after a request.
@@ -70,7 +70,7 @@ impl TimeOn {
 impl<'a> CommandForecast<'a> {
     /// `None` without a policy.
     pub(crate) fn new(before: &'a Published, after: &'a Published) -> Option<Self> {
-        Some(CommandForecast { before, after, outlook: Outlook::of(after, DAYS)? })
+        Some(CommandForecast { before, after, timeline: after.timeline(DAYS)? })
     }
 
     /// How long `host` is on after a request that ends at `until`. The earlier requests of the same
@@ -81,10 +81,10 @@ impl<'a> CommandForecast<'a> {
         until: Timestamp,
         earlier_end: Option<Timestamp>,
     ) -> Option<TimeOn> {
-        if self.outlook.end() <= until {
+        if self.timeline.end() <= until {
             return Some(TimeOn::until(until, true));
         }
-        let hours = hours_in(&self.outlook, self.after, host)?;
+        let hours = self.timeline.hours(host);
         let off = hours.power_off_after(until);
         let is_on_anyway = hours_of(self.before, host)
             .is_some_and(|hours| until <= hours.power_off_after(self.now()).earliest);
@@ -94,7 +94,7 @@ impl<'a> CommandForecast<'a> {
 
         let without_request =
             if is_on_anyway { WithoutRequest::OnAnyway } else { WithoutRequest::OffSooner };
-        if self.outlook.end() <= off.earliest {
+        if self.timeline.end() <= off.earliest {
             let cause = hours.cause_of_staying(until)?;
             let is_own = is_own_request(cause, earlier_end);
             let why = if is_own { EARLIER_REQUEST } else { &cause.sentence };
@@ -122,23 +122,23 @@ impl<'a> CommandForecast<'a> {
     /// When `host` would have gone off without a request that ends at `until`, if that request
     /// extends nothing.
     pub(super) fn unextended_end(&self, host: &HostName, until: Timestamp) -> Option<Timestamp> {
-        let outlook = Outlook::of(self.before, DAYS)?;
-        let end = hours_in(&outlook, self.before, host)?.power_off_after(self.now()).earliest;
+        let timeline = self.before.timeline(DAYS)?;
+        let end = timeline.hours(host).power_off_after(self.now()).earliest;
 
         // The end of the forecast is no power-off.
-        (end < outlook.end() && extends_nothing(self.now(), end, until)).then_some(end)
+        (end < timeline.end() && extends_nothing(self.now(), end, until)).then_some(end)
     }
 
     /// The earliest time at which `host` may go off, but not before `from`.
     pub(super) fn earliest_power_off(&self, host: &HostName, from: Timestamp) -> Option<Timestamp> {
-        Some(hours_in(&self.outlook, self.after, host)?.power_off_after(from).earliest)
+        Some(self.timeline.hours(host).power_off_after(from).earliest)
     }
 
     /// The first time off of `host` that does not begin before `from`.
     pub(super) fn time_off(&self, host: &HostName, from: Timestamp) -> Option<TimeOff> {
-        let hours = hours_in(&self.outlook, self.after, host)?;
+        let hours = self.timeline.hours(host);
         let off = hours.power_off_after(from);
-        if self.outlook.end() <= off.earliest {
+        if self.timeline.end() <= off.earliest {
             return Some(TimeOff::NotInSight);
         }
 
@@ -152,32 +152,27 @@ impl<'a> CommandForecast<'a> {
 
     /// Whether the quorum may keep `host` on after `from`, before it can first go off.
     pub(super) fn may_stay_on_for_vote(&self, host: &HostName, from: Timestamp) -> bool {
-        hours_in(&self.outlook, self.after, host).is_some_and(|hours| {
-            let off = hours.power_off_after(from).latest;
-            hours.periods.iter().any(|period| {
-                period.kind == OnKind::Vote && from < period.until && period.from < off
-            })
-        })
+        let hours = self.timeline.hours(host);
+        let off = hours.power_off_after(from).latest;
+        let mut periods = hours.periods.iter();
+        periods
+            .any(|period| period.kind == OnKind::Vote && from < period.until && period.from < off)
     }
 
     /// Whether the hours of `host` are known to be different if nobody kept it off.
     pub(super) fn depends_on_pause(&self, host: &HostName) -> bool {
-        if self.after.vote_outlook.is_provisional {
+        if self.after.outlook.is_provisional {
             return false;
         }
 
         let mut unpaused = self.after.clone();
-        unpaused.vote_outlook.end_pauses(host);
-        let (Some(with), Some(without)) =
-            (hours_in(&self.outlook, self.after, host), hours_of(&unpaused, host))
-        else {
-            return false;
-        };
-        with.spans() != without.spans()
+        unpaused.outlook.remove_pauses(host, &(self.now()..self.now() + Duration::from_nanos(1)));
+        hours_of(&unpaused, host)
+            .is_some_and(|usual| usual.spans() != self.timeline.hours(host).spans())
     }
 
     pub(super) fn host_of_booking(&self, guest: Vmid, from: Timestamp) -> Option<&HostName> {
-        self.outlook.host_of_booking(guest, from)
+        self.timeline.host_of_booking(guest, from)
     }
 
     /// Whether the forecast says anything about that time.
@@ -203,10 +198,5 @@ pub(super) fn extends_nothing(now: Timestamp, end: Timestamp, until: Timestamp) 
 }
 
 fn hours_of(published: &Published, host: &HostName) -> Option<HostHours> {
-    hours_in(&Outlook::of(published, DAYS)?, published, host)
-}
-
-fn hours_in(outlook: &Outlook<'_>, published: &Published, name: &HostName) -> Option<HostHours> {
-    let host = published.status.hosts.iter().find(|host| host.name == *name)?;
-    Some(outlook.hours(host))
+    Some(published.timeline(DAYS)?.hours(host))
 }

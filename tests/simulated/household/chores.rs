@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Subject};
-use crate::exceptions::{START_AT_BOOT, STOPPED_BY_OWNER};
+use crate::exceptions::{COMMAND_COMES_FIRST, START_AT_BOOT, STOPPED_BY_OWNER};
 use crate::home::{self, Access, Host, PHOTOS, Shape, Window, list, pick};
 use crate::house::{House, written};
 use crate::owner::{self, HOLIDAY, OWNER, come_back, sit_down};
@@ -304,7 +304,12 @@ pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
 
     house.tell_spot(json!({ "down": host, "yes": true }));
     owner::out_of_service(house, host, house.home.boot[host]);
-    house.wait(house.skip_window(host).max(minutes(15))).await;
+    let asleep = house.next(house.skip_window(host).max(minutes(15)));
+
+    // The command may have to wait for a guest that uses a storage of the host.
+    house.until(asleep.end - asleep.start, || !house.is_up(host)).await;
+    house.excuse(COMMAND_COMES_FIRST, Subject::Host(host), asleep.start..house.now());
+    house.wait(asleep.end.saturating_sub(house.now())).await;
     Some(())
 }
 

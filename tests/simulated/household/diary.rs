@@ -97,6 +97,8 @@ pub struct Diary {
     pub excused: Vec<(&'static Exception, Subject, Period)>,
     /// The guests that `spot` asked PVE to start.
     pub starts: Vec<(Duration, Vmid, Host)>,
+    /// When it last asked PVE to stop each guest.
+    pub last_stops: BTreeMap<Vmid, Duration>,
     /// When `spot` began to wake a host that was not up.
     pub wakes: Vec<(Duration, Host)>,
     /// When a drained host was off with its case open.
@@ -186,13 +188,17 @@ impl Diary {
 
     /// When the windows of `host` were open on these days, outside its pauses.
     pub fn open_windows(&self, host: Host, days: std::ops::Range<u32>) -> Vec<Period> {
+        without(self.written_windows(host, days), periods_of(&self.pauses, host))
+    }
+
+    pub fn written_windows(&self, host: Host, days: std::ops::Range<u32>) -> Vec<Period> {
         let ends = self.windows.iter().skip(1).map(|(since, _)| *since).chain([NEVER]);
         let open = self.windows.iter().zip(ends).flat_map(|((since, windows), until)| {
             days.clone()
                 .filter_map(move |day| windows.get(host)?.on(day))
                 .map(move |open| open.start.max(*since)..open.end.min(until))
         });
-        without(open, periods_of(&self.pauses, host))
+        open.filter(|window| !window.is_empty()).collect()
     }
 
     /// Whether a reader would take the warning to be about this subject.
@@ -210,9 +216,18 @@ impl Diary {
     }
 
     pub fn is_excused(&self, exception: &Exception, subject: Subject, at: Duration) -> bool {
-        self.excused.iter().any(|(known, of, period)| {
-            known.words == exception.words && *of == subject && period.contains(&at)
-        })
+        self.times_excused(exception, subject).any(|period| period.contains(&at))
+    }
+
+    pub fn times_excused(
+        &self,
+        exception: &Exception,
+        subject: Subject,
+    ) -> impl Iterator<Item = &Period> {
+        let noted = self.excused.iter();
+        noted
+            .filter(move |(known, of, _)| known.words == exception.words && *of == subject)
+            .map(|(.., period)| period)
     }
 
     pub fn was_warned(&self, subject: Subject, period: &Period) -> bool {

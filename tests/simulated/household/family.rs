@@ -13,7 +13,7 @@ use crate::exceptions::{
 use crate::home::{Access, App, MONITOR, Measure, PHOTOS, Pastime, Shape, chance, pick};
 use crate::house::House;
 use crate::owner::{self, HOLIDAY, OWNER};
-use crate::periods::{hours, instant, minutes, seconds};
+use crate::periods::{Period, hours, instant, minutes, seconds};
 
 /// From this many kB/s on, the manual calls a stream a use.
 const THRESHOLD: u32 = 30;
@@ -29,6 +29,9 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
         return None;
     }
 
+    // No program answers while its guest shuts down.
+    house.until(minutes(5), || !house.is_stopping(app.guest)).await;
+
     let visit = Visit::new(house, app, random);
     let subject = Subject::Guest(app.guest);
     let asked = house.now();
@@ -40,7 +43,7 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
 
     let is_served = visit.keep_trying(house.home.boot[app.host] + PATIENCE).await;
     let waited = asked..house.now();
-    if continues_retries(house, app, asked) {
+    if continues_retries(house, app, asked) || is_sent_off_during(house, app, &waited) {
         house.excuse(STILL_RECONNECTING, subject, waited.clone());
     }
 
@@ -68,6 +71,13 @@ fn continues_retries(house: &House, app: &App, asked: Duration) -> bool {
     let by_command = diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(app.host), cut_off);
     let has_door = matches!(app.access, Access::OwnAddress | Access::Proxy);
     has_door && by_command && asked < cut_off + PATIENCE + app.idle
+}
+
+/// Whether a command has taken the host of `app` away while its client waited.
+fn is_sent_off_during(house: &House, app: &App, waited: &Period) -> bool {
+    let diary = house.diary();
+    let mut commands = diary.times_excused(COMMAND_COMES_FIRST, Subject::Host(app.host));
+    commands.any(|command| waited.contains(&command.start))
 }
 
 struct Visit<'h> {
@@ -195,6 +205,8 @@ pub async fn mount_share(house: &House, random: &mut Rng) -> Option<()> {
         set_mounted(house, app, client, true);
         let wake = house.home.boot[app.host] + minutes(20);
         if !has_woken {
+            // The door is closed for as long as the owner keeps its host off.
+            house.until(left(), || !house.is_paused(app.host) || house.runs(app.guest)).await;
             house.excuse(ONE_WAKE_OF_A_SHARE, Subject::Host(app.host), house.next(wake + hours(1)));
             let is_back = house.until(wake, || house.runs(app.guest)).await;
             // A guest that is back for somebody else was not woken in vain.

@@ -26,13 +26,15 @@ use spot_testkit::sample;
 use crate::diary::{Diary, Subject, host_named};
 use crate::home::Host;
 use crate::house::story_with;
-use crate::periods::{NEVER, Period, hours, instant, length, minutes, widened, without};
+use crate::periods::{NEVER, Period, hours, instant, length, minutes, overlap, widened, without};
 use crate::run::{Household, LeftAlone};
 use crate::seeds;
 
 const JUDGED_FOR: Duration = hours(72);
 /// A host may come up or go down this much before or after the foretold time.
 const TOLERANCE: Duration = minutes(15);
+/// The longest `ahead` of these homes, and the time in which PVE starts their guests.
+const WOKEN_AHEAD_AT_MOST: Duration = minutes(90);
 /// So many of a hundred homes must be right …
 const RIGHT_PERCENT: usize = 95;
 /// … with at most this share of their hours left open.
@@ -208,7 +210,54 @@ fn compare(
             verdict.is_right = false;
         }
     }
+
+    if let Some((at, line)) = wrong_backup_wake(published, whole, diary, log) {
+        eprintln!("{name}, {}: {line} at {}", times.shown(taken), times.shown(at));
+        log.push((at, format!("WRONG: {line}")));
+        verdict.is_right = false;
+    }
     verdict
+}
+
+/// The first difference between the wakes for backups that Week lists, and those in the `log`.
+fn wrong_backup_wake(
+    published: &Published,
+    whole: &Period,
+    diary: &Diary,
+    log: &[(Duration, String)],
+) -> Option<(Duration, String)> {
+    let policy = published.policy.as_deref().expect("a policy is in force");
+    let now = published.status.at;
+    let windows =
+        Agenda::of(policy, &published.backups, None, now, DAYS).with_hours(published).windows;
+    let listed: Vec<_> = windows
+        .iter()
+        .filter(|window| window.upkeep && !window.paused)
+        .map(|wake| (whole.start + wake.opens.max(now).duration_since(now).unsigned_abs(), wake))
+        .collect();
+
+    let stayed_off = listed.iter().find(|(at, wake)| {
+        let around = widened(&instant(*at), Duration::ZERO, TOLERANCE);
+        let mut up = diary.times_up(Subject::Host(host_named(wake.host.as_str())));
+        let is_judged = !wake.open && whole.start < *at && around.end < whole.end;
+        is_judged && up.all(|up| overlap(&up, &around).is_empty())
+    });
+    if let Some((at, wake)) = stayed_off {
+        return Some((*at, format!("{} was off for its listed {}", wake.host, wake.policy)));
+    }
+
+    let is_listed = |woken: Duration, line: &str| {
+        listed.iter().any(|(at, wake)| {
+            line.contains(&format!("wake {}: ", wake.host))
+                && widened(&instant(*at), WOKEN_AHEAD_AT_MOST, TOLERANCE).contains(&woken)
+        })
+    };
+    let mut wakes = log.iter().filter(|(at, line)| {
+        whole.contains(at) && line.contains("wake host") && line.contains("backup job")
+    });
+    let (at, line) =
+        wakes.find(|(at, line)| !line.starts_with("WRONG") && !is_listed(*at, line))?;
+    Some((*at, format!("Week has not listed this: {line}")))
 }
 
 /// Prints and logs the broken safety rules and false statements, and returns their number.

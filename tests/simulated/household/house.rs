@@ -132,6 +132,13 @@ impl House {
         self.diary().is_up(Subject::Guest(guest))
     }
 
+    /// Whether a guest still runs, although `spot` has asked it to stop.
+    pub fn is_stopping(&self, guest: Vmid) -> bool {
+        let diary = self.diary();
+        let run = diary.times_up(Subject::Guest(guest)).next_back().filter(|run| run.end == NEVER);
+        run.zip(diary.last_stops.get(&guest)).is_some_and(|(run, asked)| run.start <= *asked)
+    }
+
     pub fn is_paused(&self, host: Host) -> bool {
         periods_of(&self.diary().pauses, host).any(|pause| pause.contains(&self.now()))
     }

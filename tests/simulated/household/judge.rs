@@ -9,7 +9,9 @@ use std::time::Duration;
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
-use crate::exceptions::{Count, Exception, SHUT_DOWN_BY_OWNER};
+use crate::exceptions::{
+    COMMAND_COMES_FIRST, Count, Exception, ONE_WAKE_OF_A_SHARE, SHUT_DOWN_BY_OWNER,
+};
 use crate::hibernation::DESKTOP;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
 use crate::owner::LEASE;
@@ -229,8 +231,12 @@ impl Judge<'_> {
             self.asked_for(self.home.media_host()).iter().any(|asked| asked.contains(&at))
         };
 
+        let media_host = Subject::Host(self.home.media_host());
+        let mut shares = self.diary.times_excused(ONE_WAKE_OF_A_SHARE, media_host);
+
         self.is_backup_owed(run)
             || is_asked_for(run.start)
+            || shares.any(|share| !overlap(share, &(*last..run.start)).is_empty())
             || !without(up_since, for_backups).is_empty()
     }
 
@@ -273,7 +279,9 @@ impl Judge<'_> {
         }
         if self.storage_host() == Some(host) {
             // Whether the media host itself is on for nothing is checked separately.
-            wanted.extend(self.wanted(self.home.media_host()));
+            let kept_stopped = periods_of(&self.diary.unwanted, DESKTOP);
+            wanted.extend(without(self.wanted(self.home.media_host()), kept_stopped));
+            wanted.extend(self.allowed_backups.iter().cloned());
             wanted.extend(self.diary.times_up(Subject::Guest(DESKTOP)));
         }
         if self.home.shape == Shape::Stock && host == "host2" {
@@ -344,8 +352,9 @@ impl Judge<'_> {
         self.diary.wakes.iter().filter_map(|&(at, host)| {
             let is_then = |period: Period| period.contains(&at);
             let runs = |guest: &Vmid| self.diary.times_up(Subject::Guest(*guest)).any(is_then);
-            let is_wanted =
-                at + AHEAD > self.whole.end || self.may_be_on(host, RECOVERY).any(is_then);
+            let is_wanted = at + AHEAD > self.whole.end
+                || self.may_be_on(host, RECOVERY).any(is_then)
+                || self.is_overtaken(host, at);
 
             let what = if periods_of(&self.diary.repairs, host).any(is_then) {
                 "was woken during its repair"
@@ -356,6 +365,20 @@ impl Judge<'_> {
             };
             Some(Harm::new(Count::NeedlessWakes, Subject::Host(host), instant(at), what))
         })
+    }
+
+    /// Whether a command or a power cut came so soon after a wake `at` that time that the diary does
+    /// not show what it was for.
+    fn is_overtaken(&self, host: Host, at: Duration) -> bool {
+        let begins_soon = |period: &Period| (at..at + AHEAD).contains(&period.start);
+        let is_skipped = periods_of(&self.diary.pauses, host).any(|pause| begins_soon(&pause))
+            && self.diary.written_windows(host, 0..self.days).iter().any(begins_soon);
+        let is_cut = self.diary.troubles.iter().any(|trouble| {
+            trouble.cause == Cause::Outage
+                && [Subject::Home, Subject::Host(host)].contains(&trouble.subject)
+                && begins_soon(&trouble.period)
+        });
+        is_skipped || is_cut
     }
 
     fn unforgiven(&self, harm: &Harm) -> Option<Finding> {
@@ -481,8 +504,11 @@ impl Judge<'_> {
         let has_trouble = self.diary.troubles.iter().any(|trouble| {
             let concerns_quorum = self.home.shape == Shape::Stock
                 && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
+            // This warning counts the last three nights.
+            let is_counted = warning.code == "stays_on_daily"
+                && widened(&trouble.period, Duration::ZERO, hours(3 * 24)).contains(&warning.at);
             trouble.cause != Cause::Restart
-                && is_during(&trouble.period)
+                && (is_during(&trouble.period) || is_counted)
                 && (concerns_quorum || self.diary.is_about(warning, trouble.subject))
         });
 
@@ -507,7 +533,18 @@ impl Judge<'_> {
         // No drawn cluster has a vote to spare.
         let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
 
-        has_trouble || has_harm || foretells || is_at_risk || self.reminds_of_repair(warning)
+        let lacks_its_server = warning.code == "guest_waits"
+            && warning.guest == Some(DESKTOP)
+            && self.storage_host().is_some_and(|host| {
+                self.diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(host), warning.at)
+            });
+
+        has_trouble
+            || has_harm
+            || foretells
+            || is_at_risk
+            || lacks_its_server
+            || self.reminds_of_repair(warning)
     }
 
     /// Whether a person has asked for the host of a warning or started a guest there, and that

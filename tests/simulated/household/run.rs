@@ -321,6 +321,10 @@ impl Hooks for Run {
             let house = self.house();
             house.diary().starts.push((house.now(), *guest, host_named(host.as_str())));
         }
+        if let Some(guest) = request.guest().filter(|_| request.stops_guest()) {
+            let house = self.house();
+            house.diary().last_stops.insert(guest, house.now());
+        }
         if let Request::Wake { host, .. } = request {
             self.house().note_wake(host_named(host.as_str()));
         }

@@ -102,7 +102,7 @@ fn power_offs() -> Vec<Case> {
             let shorter = spot_testkit::story::policy_of("planted", &POLICY.replace("8h", "80m"));
             published.policy = shorter.ok().map(Arc::new);
             // Otherwise the outlook would know the lease that host2 got when it was found on.
-            published.vote_outlook = Default::default();
+            published.outlook = Default::default();
             set_reason(host(published, "host2"), ReasonCode::Window, start + SOON * 2);
         }),
     ]

@@ -97,7 +97,7 @@ impl Announcement {
             matches!(&stored.entry, Entry::HookStarted { host, point: HookPoint::BeforeOff, .. } if *host == view.name)
         });
         let names_next_try =
-            view.holds.iter().any(|block| block.is_retried() && block.until > Some(time));
+            view.holds.iter().any(|block| block.code.is_retried() && block.until > Some(time));
         let has_failed = time <= turn.world.now() && !self.is_withdrawn && names_next_try;
         let is_later_turn = self.made < turn.world.now();
         has_failed
@@ -155,7 +155,7 @@ pub(super) fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
     let own = host
         .holds
         .iter()
-        .filter(|block| block.code.keeps_on() || block.is_retried() || is_named(block));
+        .filter(|block| block.code.keeps_on() || block.code.is_retried() || is_named(block));
     let others = status.holds.iter().filter(|block| {
         let is_of_its_guest = block.guest.is_some_and(|guest| host.guests.contains(&guest));
         (is_of_its_guest && block.code == BlockCode::GuestWaits)

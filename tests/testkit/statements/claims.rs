@@ -5,7 +5,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
-use spot_planner::status::week::Outlook;
 use spot_planner::status::{CommandWant, HostView, Published, ReasonView, StateCode};
 use spot_service::alerts::{self, AlertTopic, announced_power_off};
 
@@ -47,11 +46,12 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
             .iter()
             .filter(|window| window.host == host.name)
             .map(|window| window.opens);
-        let end = kept_off_until(host, published);
+        // The status then says only what happens if the host stays off.
+        let end = kept_off_until(host, published).filter(|_| !host.may_be_rebooting);
         times.push((Kind::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
 
-    for block in host.holds.iter().filter(|block| block.is_retried()) {
+    for block in host.holds.iter().filter(|block| block.code.is_retried()) {
         let is_wake = block.code == BlockCode::WakeFailing;
         times.push((if is_wake { Kind::RetriesWakeAt } else { Kind::RetriesSleepAt }, block.until));
     }
@@ -104,7 +104,7 @@ pub(super) fn closing_window(host: &HostView, now: Timestamp) -> Option<Timestam
 
 /// When the headline says that a host will be off; `None` if it leaves that open.
 pub(super) fn next_power_off(host: &HostView, published: &Published) -> Option<Timestamp> {
-    let hours = Outlook::of(published, OUTLOOK_DAYS)?.hours(host);
+    let hours = published.timeline(OUTLOOK_DAYS)?.hours(&host.name);
     let (time, is_on_then) = hours.next_change(published.status.at)?;
     (!is_on_then).then_some(time)
 }

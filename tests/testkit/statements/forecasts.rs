@@ -9,7 +9,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
-use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
 use spot_service::alerts::{self, AlertTopic};
 use spot_service::{Command, CommandReply};
@@ -189,7 +188,7 @@ impl ForecastTimes {
         }
 
         let mut shown = [host.clone()];
-        let outlook = Outlook::of(turn.published, OUTLOOK_DAYS)?;
+        let outlook = turn.published.timeline(OUTLOOK_DAYS)?;
         outlook.add_next_switches(&mut shown, status.at);
         let Some(NextSwitch::Off { at: time, certain }) = shown[0].next_switch else { return None };
         let is_requested = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
@@ -293,7 +292,8 @@ fn hindrances(status: &Status) -> Vec<Hindrance> {
     let mut found: Vec<_> = status
         .problems
         .iter()
-        .filter(|problem| problem.fault)
+        // The fault of a network card is found only some minutes after a boot.
+        .filter(|problem| problem.fault || problem.code == BlockCode::Unproven)
         .map(|problem| Hindrance::Fault(problem.host.clone(), problem.code.clone()))
         .collect();
 

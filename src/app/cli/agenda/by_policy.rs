@@ -5,9 +5,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::Tier;
-use spot_planner::plan::VoteOutlook;
+use spot_planner::plan::Outlook;
 use spot_planner::status::Agenda;
-use spot_planner::status::week::Outlook;
+use spot_planner::status::week::Timeline;
 use spot_policy::Policy;
 
 const A_DAY: Duration = Duration::from_hours(24);
@@ -32,12 +32,11 @@ pub fn agenda(policy: &Policy, from: Timestamp, days: u32) -> Agenda {
 
     // One more day covers a last day of 25 hours.
     let length = early_days + days + 1;
-    let outlook =
-        Outlook::new(policy, &[], &VoteOutlook::default(), days_before(early_days), length);
+    let timeline = Timeline::new(policy, &[], &Outlook::default(), days_before(early_days), length);
 
     let end = agenda.end();
     for (host, _) in policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low) {
-        let mut hours = outlook.hours_without_status(host);
+        let mut hours = timeline.hours(host);
         hours.periods.retain(|period| midnight < period.until && period.from < end);
         agenda.hours.push(hours);
     }

@@ -217,7 +217,7 @@ fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
 
     // The setup shows the hours of its advice, and at its end the next sleep.
     assert_eq!(
-        spot_advise::hours_in_words(policy, &published.vote_outlook, &host2, now, zone),
+        spot_advise::hours_in_words(policy, &published.outlook, &host2, now, zone),
         "off only Mon-Fri 00:30 to 08:00, and otherwise on for its schedule or because the quorum needs its vote"
     );
     assert_eq!(agenda.hours_of(&host2).unwrap().next_sleep(now), (night, Some(morning)));

@@ -219,7 +219,7 @@ pub(super) fn is_before_boot(host: &HostView) -> bool {
 fn next_try(host: &HostView, problems: &[&Problem]) -> Option<Timestamp> {
     host.holds
         .iter()
-        .filter(|block| block.is_retried())
+        .filter(|block| block.code.is_retried())
         .filter_map(|block| {
             let at = block.until?;
             let is_missing = match block.place(Some(host), problems) {

@@ -58,7 +58,11 @@ fn describe_move(console: &Console, planned: &MoveView) -> String {
 /// The next power-off and the next wake of each host, in the order of their times.
 fn later(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
     let mut events = Vec::new();
-    for ahead in &plan.ahead {
+    // The timeline leaves out the wake for a window if the host is woken earlier for anything else.
+    let is_next = |name: &spot_model::HostName| {
+        hosts.iter().all(|host| host.name != *name || host.ahead.is_some())
+    };
+    for ahead in plan.ahead.iter().filter(|ahead| is_next(&ahead.host)) {
         events.push((ahead.wakes_at, &ahead.host, console.localised(&escaped(&ahead.sentence))));
     }
     for host in hosts {

@@ -6,14 +6,13 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::calendar_event::CalendarEvent;
-use spot_model::{BackupRun, BackupStage, HostName};
+use spot_model::{BackupRun, BackupStage};
 use spot_policy::Policy;
 
 /// Enough for a nightly job in the longest agenda.
 const RUNS_AT_MOST: usize = 400;
 
-/// The runs after this one that begin between `from` and `end`. Each spares the hosts that `upkeep`
-/// will not wake for it, unless somebody uses them outside their windows.
+/// The runs after this one that begin between `from` and `end`.
 pub fn later_runs(
     run: &BackupRun,
     policy: &Policy,
@@ -21,27 +20,19 @@ pub fn later_runs(
     end: Timestamp,
 ) -> Vec<BackupRun> {
     let Some((next, event, zone)) = calendar(run, policy.zone()) else { return Vec::new() };
-
-    let mut previous = next;
-    let later_run = |at: Timestamp| {
-        let mut later = repeated(run, at);
-        for (host, users) in &run.upkeep_for {
-            let backs_up = |user: &HostName| {
-                policy.is_on_between(user, previous, at)
-                    || policy.is_on_for_backups(user, &run.storage)
-            };
-            if users.iter().any(backs_up) {
-                later.spares.remove(host);
-            } else if policy.leaves_to_upkeep(host, &run.storage) {
-                later.spares.insert(host.clone());
-            }
-        }
-        previous = at;
-        later
-    };
-
     let times = event.runs_after(next.max(from), &zone).take_while(|at| *at < end);
-    times.take(RUNS_AT_MOST).map(later_run).collect()
+    times.take(RUNS_AT_MOST).map(|at| repeated(run, at)).collect()
+}
+
+/// The known `runs`, and those that follow them until `end`.
+pub fn with_later_runs(
+    policy: &Policy,
+    runs: &[BackupRun],
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<BackupRun> {
+    let later = runs.iter().flat_map(|next| later_runs(next, policy, from, end));
+    runs.iter().cloned().chain(later).collect()
 }
 
 /// The first run of the same job `after` that time, unless that is `run` itself.

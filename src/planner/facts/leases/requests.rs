@@ -16,6 +16,8 @@ use spot_model::{GuestConfiguration, HostName, RunState};
 
 use super::active;
 use crate::facts::guests::obstacle::migration_method;
+use crate::facts::input::own_times::is_scheduled_within;
+use crate::facts::power_cycle::shortest_sleep;
 use crate::facts::priority::outage;
 use crate::facts::{Blocker, Facts, Guest};
 use crate::ledger::{AttemptKind, Entry, Lease};
@@ -92,11 +94,9 @@ pub(crate) fn is_host_certain(facts: &Facts<'_>, host: &HostName, booking: &Leas
 
 /// Whether the policy has `host` on `at` a later time.
 fn is_planned_on(facts: &Facts<'_>, host: &HostName, at: Timestamp) -> bool {
-    let record = facts.ledger.host(host);
-    let is_scheduled = facts.policy.scheduled(host, at, &[]).next().is_some()
-        && record.booked_off_until(at).is_none()
-        && record.pauses.iter().all(|pause| pause.until.is_none_or(|until| until <= at));
-    facts.now < at && record.drained().is_none() && (facts.is_always_on(host) || is_scheduled)
+    facts.now < at
+        && facts.ledger.host(host).drained().is_none()
+        && is_scheduled_within(facts.policy, facts.ledger, host, at..at)
 }
 
 impl<'a> GuestRequest<'a> {
@@ -193,11 +193,26 @@ impl<'a> GuestRequest<'a> {
         !was_put_there && better.any(|other| other == host)
     }
 
+    /// Whether the host of the guest would go off now, and be woken for this booking before its
+    /// sleep has been worthwhile.
+    fn is_due_to_sleep_just_before(self) -> bool {
+        let GuestRequest { facts, lease, guest, .. } = self;
+        let Some(settings) = facts.policy.host(&guest.host) else { return false };
+        let sleep = shortest_sleep(facts.ledger.host(&guest.host), settings);
+
+        (facts.now..facts.now + sleep).contains(&(lease.since - facts.lead(self.holder)))
+            && active(facts, &guest.host).next().is_none()
+            && !facts.ledger.voters.hosts.contains(&guest.host)
+            && !facts.ledger.uses.postponed.contains_key(&guest.host)
+            && !is_scheduled_within(facts.policy, facts.ledger, &guest.host, facts.now..facts.now)
+    }
+
     /// Whether the guest can leave its host when the request begins.
     fn can_leave(self) -> bool {
         let GuestRequest { facts, lease, guest, .. } = self;
         let host = &guest.host;
-        let is_on = facts.seen.is_member(host) || is_planned_on(facts, host, lease.since);
+        let is_on = is_planned_on(facts, host, lease.since)
+            || (facts.seen.is_member(host) && !self.is_due_to_sleep_just_before());
         let is_hibernated = guest.lock.is_some() && guest.busy_lock().is_none();
         let runs = guest.status == RunState::Running;
         let is_bound = guest.pinned() || is_hibernated || (runs && guest.preemptible());

@@ -19,7 +19,10 @@ pub(super) fn estimated(
     move_seconds: u64,
 ) -> String {
     let takes = takes(boot_seconds, guests, move_seconds);
-    format!("{host} wakes in time for the schedule {policy} ({takes})")
+    // The policies that `upkeep` implies are named after their jobs.
+    let is_upkeep = policy.starts_with(&phrase!(REASONS, "window/upkeep", job = ""));
+    let kind = if is_upkeep { "" } else { "schedule " };
+    format!("{host} wakes in time for the {kind}{policy} ({takes})")
 }
 
 pub(super) fn served(host: &HostName, expected_seconds: u64, took_seconds: u64) -> String {

@@ -15,6 +15,8 @@ use super::due::is_due_to_start;
 use super::servers;
 use super::stopping::shutdown;
 use crate::facts::backups::backup_needs::{possible_servers, servers_for};
+use crate::facts::input::graph::User;
+use crate::facts::input::storage_servers::Server;
 use crate::facts::leases::for_guest;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
@@ -89,8 +91,8 @@ fn start_for_guests(draft: &mut PlanDraft<'_>, users: &[Guest<'_>]) -> Vec<(Host
     reasons
 }
 
-/// Notes the guests that are started because another host mounts their shares without PVE, and
-/// returns the reasons of their hosts.
+/// Notes the guests that are started because another host mounts their shares or repeats a backup,
+/// and returns the reasons of their hosts.
 fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
     let ctx = &draft.context();
     let mut reasons = Vec::new();
@@ -101,7 +103,8 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
             continue;
         }
 
-        for mount in ctx.graph.mounts_of(server.vmid) {
+        let edges = ctx.graph.edges_to(&Server::Guest(server.vmid));
+        for mount in edges.filter(|edge| edge.user == User::Host) {
             let (user, storage) = (&mount.from, mount.storage_name());
             let Some(since) = storage::wanted_since(ctx, user, ctx.reasons(user)) else { continue };
             if pause_against(ctx, host, Wish::demand(since)).is_none() {

@@ -23,10 +23,10 @@ use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{Dependent, Interruption, active_users, is_unneeded};
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::VoteOutlook;
-use crate::plan::outlook::awaited_guests;
 use crate::plan::placement::postponement::is_next_sleep_overridden;
 use crate::plan::placement::staying::cannot_migrate;
+use crate::plan::timeline::Outlook;
+use crate::plan::timeline::awaited_guests;
 use crate::reasons::{DesiredState, Reason, ReasonSource, desires};
 
 /// The power-off after a use is announced this far ahead.
@@ -104,7 +104,7 @@ pub type ComingSleeps = BTreeMap<HostName, ComingSleep>;
 
 pub(in crate::plan) fn report(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     before: &ComingSleeps,
 ) -> ComingSleeps {
     // Looking ahead goes through the whole cluster, so hosts with the same end share the result.

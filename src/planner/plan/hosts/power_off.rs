@@ -555,7 +555,12 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         }
         let (policy, _) =
             ctx.policy.backups(host).find(|(_, wanted)| wanted.storage == *storage)?;
-        Some(blocked!("backups_unseen/untimed", host, policy, id = job.id))
+        Some(blocked!(
+            "backups_unseen/untimed",
+            host,
+            schedule = ctx.policy.title_of(policy),
+            id = job.id
+        ))
     };
 
     let why = match ctx.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {

@@ -18,10 +18,10 @@ use crate::facts::{Blocked, blocked};
 use crate::ledger::{CountQDevice, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::outlook::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
+use crate::plan::timeline::Outlook;
 use crate::reasons::GuestScope;
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
@@ -66,7 +66,7 @@ const UNRELIABLE_CARD_READ_EVERY: Duration = Duration::from_secs(540);
 /// No more histories of guests are read at once, so that they do not hold up other requests.
 const HISTORIES_PER_TURN: usize = 2;
 
-pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
+pub fn ask(ctx: &PlanContext<'_>, voters: &Outlook) -> StageOutput {
     ask_about_votes(ctx);
     ask_about_readiness(ctx);
     ask_for_uptimes(ctx);
@@ -389,7 +389,7 @@ fn read_backup_defaults(ctx: &PlanContext<'_>) {
 }
 
 /// Reports backup jobs that cannot be read, and backups that will be missed.
-fn report_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
+fn report_backups(ctx: &PlanContext<'_>, voters: &Outlook) -> StageOutput {
     let mut blocked = Vec::new();
     // A cluster that does not answer at all has a block of its own.
     if ctx.seen.quorate.is_some()
@@ -423,9 +423,10 @@ fn report_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
 /// The block of a host that a policy keeps on for backups whose schedule is unknown.
 pub fn backups_unseen(ctx: &PlanContext<'_>, host: &HostName, why: &str) -> Option<Blocked> {
     let (policy, _) = ctx.policy.backups(host).next()?;
+    let schedule = ctx.policy.title_of(policy);
     Some(if ctx.seen.is_member(host) {
-        blocked!("backups_unseen", host, policy, why)
+        blocked!("backups_unseen", host, schedule, why)
     } else {
-        blocked!("backups_unseen/off", host, policy, why)
+        blocked!("backups_unseen/off", host, schedule, why)
     })
 }

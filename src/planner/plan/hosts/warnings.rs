@@ -230,7 +230,12 @@ fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     if is_expected || ctx.set_timer(at - BACKUP_WAKE_WARNED_AHEAD).is_running() {
         return None;
     }
-    Some(blocked!("backup_wake", host, at = format!("{at:.0}"), policy))
+    Some(blocked!(
+        "backup_wake",
+        host,
+        at = format!("{at:.0}"),
+        schedule = ctx.policy.title_of(policy)
+    ))
 }
 
 /// When `host` is woken at the end of `pause`.

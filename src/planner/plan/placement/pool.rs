@@ -43,6 +43,8 @@ const CHOICE_INTERVAL: Duration = Duration::from_secs(60);
 const OUTLOOK_INTERVAL: Duration = Duration::from_mins(5);
 /// While guests move or hosts come up, the choice and the outlook are kept for up to this long.
 const MAX_CHOICE_AGE: Duration = Duration::from_mins(30);
+/// The first choice of a service waits this long at most for the configurations of guests.
+const GUESTS_READ_WITHIN: Duration = Duration::from_mins(1);
 
 /// What the pool passes from turn to turn. Losing it is harmless: the timers start again.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -80,7 +82,10 @@ enum ClusterActivity {
 
 /// Whether the hosts can be chosen anew in this turn.
 pub fn readings(ctx: &PlanContext<'_>, before: &PoolState) -> Readings {
-    if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
+    if is_measured(ctx)
+        && !has_started_while_guests_move(ctx, before)
+        && !awaits_guests_of_voters(ctx, before)
+    {
         Readings::Reliable
     } else {
         Readings::Unreliable
@@ -313,6 +318,22 @@ fn is_measured(ctx: &PlanContext<'_>) -> bool {
 fn has_started_while_guests_move(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
     let has_started_lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MAX_CHOICE_AGE);
     before.chosen_at.is_none() && has_started_lately && is_any_guest_arriving(ctx)
+}
+
+/// Whether the service has just started, and has not read the guests of the voters yet. One of them
+/// may be why its host has the vote.
+fn awaits_guests_of_voters(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
+    let has_just_started = ctx.ledger.started.is_some_and(|at| ctx.now < at + GUESTS_READ_WITHIN);
+    if before.chosen_at.is_some() || !has_just_started {
+        return false;
+    }
+
+    let guests = ctx.ledger.voters.hosts.iter().flat_map(|voter| ctx.running_on(voter));
+    let unread: Vec<_> = guests.filter(|guest| guest.facts(ctx.seen).is_none()).collect();
+    for guest in &unread {
+        ctx.ask_for_configuration(guest.vmid);
+    }
+    !unread.is_empty()
 }
 
 /// Hosts that are on without a reason of their own.

@@ -2,16 +2,13 @@
 //! when that job runs.
 
 use jiff::Timestamp;
-use spot_model::{BackupJob, HostName, Tier};
-use spot_policy::Policy;
+use spot_model::{BackupJob, HostName};
 
 use super::immobile_guests::for_guest;
 use crate::facts::Guest;
 use crate::facts::input::graph::{Edge, User};
-use crate::facts::input::upkeep_runs::UpkeepRun;
+use crate::facts::input::upkeep_runs::{Run, UpkeepRun};
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::VoteOutlook;
-use crate::plan::outlook::own_hours::{OwnReason, own_reasons};
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
 pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
@@ -60,16 +57,4 @@ pub(super) fn is_on_for(
     let run = UpkeepRun { policy: ctx.policy, ledger: ctx.ledger, job, now: ctx.now, at };
     job.storage.as_ref().is_some_and(|storage| ctx.policy.is_on_for_backups(host, storage))
         || run.needs(host)
-}
-
-/// Whether `host` will be on at this time by its tier, a window or its vote.
-pub fn is_on_at(policy: &Policy, voters: &VoteOutlook, host: &HostName, at: Timestamp) -> bool {
-    policy.host(host).is_none_or(|settings| settings.tier == Tier::Low)
-        || has_window_at(policy, host, at)
-        || voters.voters_at(policy, at).contains(&host)
-}
-
-/// Whether a window of `host` is open at this time. A pause that covers it has its own warning.
-pub(super) fn has_window_at(policy: &Policy, host: &HostName, at: Timestamp) -> bool {
-    own_reasons(policy, host, None, at..at).any(OwnReason::is_window)
 }

@@ -15,9 +15,9 @@ use super::repeated_backups::{is_repeated_on, server_off_at_boot};
 use crate::facts::input::graph::{Edge, Kind, User};
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
-use crate::ledger::backup_wakes::JobNeeds;
+use crate::ledger::backup_wakes::{CoveredGuests, JobNeeds};
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::VoteOutlook;
+use crate::plan::timeline::Outlook;
 use crate::reasons::{Reason, ReasonSource};
 
 /// The load of a backup makes its guests look busy for a while. A longer wait is real use.
@@ -39,7 +39,7 @@ pub(super) enum BackupNeed<'a> {
 /// Why the run of `job` that is due `at` that time would be missed without `host`.
 pub(super) fn needs<'a>(
     ctx: &PlanContext<'a>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -54,7 +54,7 @@ pub(super) fn needs<'a>(
 
 fn own_guests<'a>(
     ctx: &PlanContext<'a>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -87,7 +87,8 @@ fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<Bac
     let mut accounted_for: BTreeSet<_> = ctx
         .graph
         .edges_into(host)
-        .filter(|edge| edge.is_certain && edge.wakes() && edge.kind != Kind::Boot)
+        .filter(|edge| edge.is_certain && edge.wakes())
+        .filter(|edge| !matches!(edge.kind, Kind::Boot | Kind::Repeat))
         .filter(|edge| guest_of(edge).is_none_or(runs))
         .map(|edge| (&edge.from, edge.storage_name()))
         .collect();
@@ -112,7 +113,7 @@ fn is_covered(job: &BackupJob, guest: Guest<'_>) -> bool {
 }
 
 /// The jobs for which `upkeep` may wake `host`.
-fn job_needs(ctx: &PlanContext<'_>, voters: &VoteOutlook, host: &HostName) -> JobNeeds {
+fn job_needs(ctx: &PlanContext<'_>, voters: &Outlook, host: &HostName) -> JobNeeds {
     let mut by_job = JobNeeds::new();
     for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
         let Some((storage, at)) = job.storage.as_ref().zip(job.next_run) else { continue };
@@ -140,7 +141,7 @@ fn job_needs(ctx: &PlanContext<'_>, voters: &VoteOutlook, host: &HostName) -> Jo
 }
 
 /// What is new for the journal. `blocked` are the objections of this turn.
-pub fn changes(ctx: &PlanContext<'_>, voters: &VoteOutlook, blocked: &[Blocked]) -> Vec<Entry> {
+pub fn changes(ctx: &PlanContext<'_>, voters: &Outlook, blocked: &[Blocked]) -> Vec<Entry> {
     let known = &ctx.ledger.backups.wakes;
     let mut entries = Vec::new();
     for host in ctx.policy.hosts().keys() {
@@ -152,14 +153,43 @@ pub fn changes(ctx: &PlanContext<'_>, voters: &VoteOutlook, blocked: &[Blocked])
             }
         }
 
-        if known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs) {
-            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs });
+        // While a host is on, its guests come and go.
+        let known_guests = known.covered_on(host).cloned().unwrap_or_default();
+        let is_on = ctx.ledger.host(host).member;
+        let guests = if is_on { known_guests.clone() } else { covered_guests(ctx, host, &jobs) };
+
+        let has_other_needs = known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs);
+        if has_other_needs || guests != known_guests {
+            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs, guests });
         }
-        if known.has_any_up_to_date(host) && is_in_use(ctx, host, blocked) {
-            entries.push(Entry::UsedSinceBackup { host: host.clone() });
-        }
+        entries.extend(use_since_backup(ctx, host, blocked));
     }
     entries
+}
+
+fn covered_guests(ctx: &PlanContext<'_>, host: &HostName, needs: &JobNeeds) -> CoveredGuests {
+    let covered = |job: &BackupJob| {
+        let guests = ctx.guests_on(host).filter(|guest| is_covered(job, *guest));
+        (job.id.clone(), guests.map(|guest| guest.vmid).collect())
+    };
+    ctx.ledger.backups.jobs.iter().filter(|job| needs.contains_key(&job.id)).map(covered).collect()
+}
+
+/// A guest that keeps its host on after a backup earns one more. If it did so each time, its own
+/// night work would wake the host for ever.
+fn use_since_backup(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> Option<Entry> {
+    let known = &ctx.ledger.backups.wakes;
+    let (is_up_to_date, last_wait) = (known.has_any_up_to_date(host), known.last_wait(host));
+    if (is_up_to_date || last_wait.is_some()) && is_in_use(ctx, host, blocked) {
+        return Some(Entry::UsedSinceBackup { host: host.clone(), wait: None });
+    }
+
+    let since = ctx.ledger.uses.postponed.get(host)?.due;
+    let is_use = ctx.ledger.host(host).member
+        && since + WAIT_IS_USE_AFTER <= ctx.now
+        && last_wait.is_none_or(|last| last == since);
+    (is_up_to_date && is_use)
+        .then(|| Entry::UsedSinceBackup { host: host.clone(), wait: Some(since) })
 }
 
 /// Whether `host` is on for anything but backups, other upkeep and the waits after them.
@@ -175,12 +205,8 @@ fn is_in_use(ctx: &PlanContext<'_>, host: &HostName, blocked: &[Blocked]) -> boo
     let is_kept_on =
         |block: &Blocked| block.host.as_ref() == Some(host) && block.code.has(Flag::Use);
 
-    let wait = ctx.ledger.uses.postponed.get(host);
-    let has_long_wait = wait.is_some_and(|wait| wait.due + WAIT_IS_USE_AFTER <= ctx.now);
-
     record.member
-        && (has_long_wait
-            || ctx.reasons(host).iter().any(is_use)
+        && (ctx.reasons(host).iter().any(is_use)
             || blocked.iter().any(is_kept_on)
             || record.hold.is_some()
             || record.login_since.is_some_and(|since| since + LOGIN_IS_USE_AFTER <= ctx.now)

@@ -14,7 +14,7 @@ use crate::facts::guests::state_storage;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::plan::constraints::rules::pve_hibernates;
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::outlook::VoteOutlook;
+use crate::plan::timeline::Outlook;
 
 /// The next run of a job, and a VM that is hibernated then unless something resumes it.
 #[derive(Clone, Copy)]
@@ -28,7 +28,7 @@ struct Backup<'a> {
 /// The findings for the VMs that are hibernated now. `planned` has the blocks of this turn.
 pub(in crate::plan) fn report(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     planned: &StageOutput,
 ) -> Vec<Blocked> {
     let mut found = Vec::new();
@@ -50,7 +50,7 @@ pub(in crate::plan) fn report(
 
 /// The same for a caller without a journal, and also for the VMs that their rules will hibernate.
 /// A VM whose rule hibernates it is taken to have been hibernated by `spot`.
-pub fn foreseen(ctx: &PlanContext<'_>, voters: &VoteOutlook, job: &BackupJob) -> Vec<Blocked> {
+pub fn foreseen(ctx: &PlanContext<'_>, voters: &Outlook, job: &BackupJob) -> Vec<Blocked> {
     let Some(at) = job.next_run else { return Vec::new() };
 
     ctx.guests()
@@ -72,7 +72,7 @@ pub fn foreseen(ctx: &PlanContext<'_>, voters: &VoteOutlook, job: &BackupJob) ->
 }
 
 impl Backup<'_> {
-    fn failure(self, ctx: &PlanContext<'_>, voters: &VoteOutlook) -> Option<Blocked> {
+    fn failure(self, ctx: &PlanContext<'_>, voters: &Outlook) -> Option<Blocked> {
         let Backup { job, at, guest, .. } = self;
         let host = &guest.host;
         let is_resumed_at_boot = self.is_resumed_at_boot(ctx);

@@ -13,13 +13,12 @@ use jiff::Timestamp;
 use spot_messages::{list, phrase};
 use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
-use super::backup_hosts::{
-    has_window_at, is_on_at, is_on_for, servers_of, sleeps_with_host, sleeps_with_storage,
-};
+use super::backup_hosts::{is_on_for, servers_of, sleeps_with_host, sleeps_with_storage};
 use super::backup_wakes::{BackupNeed, needs};
 use super::immobile_guests::for_guest;
 use super::quiet_hours::prevent_wake;
 use crate::facts::backups::backup_needs::servers_for;
+use crate::facts::input::own_times::windows;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::paused;
@@ -29,8 +28,7 @@ use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, is_mounted};
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::StaySource;
-use crate::plan::outlook::VoteOutlook;
+use crate::plan::timeline::{Cause, Outlook};
 use crate::reasons::schedule::time_off::is_not_ready;
 
 /// PVE's scheduler has begun a job this long after it was due.
@@ -48,7 +46,7 @@ const START_AT_BOOT_READ_EVERY: Duration = Duration::from_hours(1);
 /// `storages` are those that the API token may see.
 pub fn missed(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     jobs: &[BackupJob],
     storages: &BTreeMap<String, StorageConfig>,
 ) -> Vec<Blocked> {
@@ -81,7 +79,7 @@ pub fn missed(
 /// What a job whose next run is `at` that time will miss because of `host`.
 fn missed_on_host(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -119,7 +117,7 @@ fn missed_on_host(
 /// What the run of a job misses if `host` is off at that time.
 fn missed_without(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -168,7 +166,7 @@ fn missed_without(
 /// A run that needs `host`, for which its schedule would wake it but for its quiet hours.
 fn missed_in_quiet_hours(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -226,7 +224,7 @@ fn missed_while_set_aside(
 /// Whether a person or a signal keeps `host` off for the run of `job` at this time.
 pub(super) fn is_held_off(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -241,12 +239,12 @@ pub(super) fn is_held_off(
 /// sleeps. PVE reports no error for those, and a wake for the job does not bring them back.
 pub fn moved_from_node(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     jobs: &[BackupJob],
 ) -> Vec<Blocked> {
     let skipped_by = |job: &BackupJob| {
         let (host, at) = job.node.as_ref().zip(job.next_run)?;
-        if is_on_at(ctx.policy, voters, host, at) {
+        if voters.is_on_at(ctx.policy, host, at) {
             return None;
         }
 
@@ -255,7 +253,7 @@ pub fn moved_from_node(
                 other.enabled && other.whose.includes(guest.vmid, guest.pool.as_deref())
             })
         };
-        let is_leased = is_leased_at(ctx, voters, host, at);
+        let is_leased = voters.is_on_for(&[Cause::Request], ctx.policy, host, at..at);
         let skipped: Vec<_> = ctx
             .guests()
             .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
@@ -300,7 +298,8 @@ pub(super) fn relies_on(
             && job.covers(host, guest.vmid, guest.pool.as_deref())
             && sleeps_with_host(ctx, guest)
     };
-    let is_scheduled = is_on_for(ctx, host, job, at) || has_window_at(ctx.policy, host, at);
+    let is_scheduled =
+        is_on_for(ctx, host, job, at) || windows(ctx.policy, host, at..at).next().is_some();
     if !is_scheduled {
         return false;
     }
@@ -315,7 +314,7 @@ fn is_needed_for_own_guests(ctx: &PlanContext<'_>, host: &HostName, job: &Backup
 /// A run that will miss `host`, because a person or a signal keeps it off.
 fn missed_while_kept_off(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -332,7 +331,8 @@ fn missed_while_kept_off(
     let time = format!("{at:.0}");
     let blocked = if is_set_aside_and_off(ctx, host) {
         missed_while_set_aside(ctx, host, job, at)?
-    } else if has_reason_at(voters, host, at) || record.is_frozen() {
+    } else if voters.is_on_for(&[Cause::AnyReason], ctx.policy, host, at..at) || record.is_frozen()
+    {
         return None;
     } else if is_booked_off() {
         blocked!("backup_held_off/booked", host, job = id, time)
@@ -351,11 +351,6 @@ fn missed_while_kept_off(
     };
 
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
-}
-
-/// Whether a booking, or a present reason with a known end, has `host` on at this time.
-fn has_reason_at(voters: &VoteOutlook, host: &HostName, at: Timestamp) -> bool {
-    voters.stays_stated_at(host, at).next().is_some()
 }
 
 /// Whether the present pause of `host` keeps it from being ready at this time.
@@ -481,41 +476,28 @@ fn is_needed(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
 /// Whether neither the policy, nor its vote, nor a person has `host` on for the next run of a job.
 pub fn sleeps_through(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
 ) -> bool {
     !is_set_aside_and_on(ctx, host)
         && job.next_run.is_none_or(|at| {
             !is_on_for(ctx, host, job, at)
-                && !is_on_at(ctx.policy, voters, host, at)
-                && !is_leased_at(ctx, voters, host, at)
+                && !voters.is_on_at(ctx.policy, host, at)
+                && !voters.is_on_for(&[Cause::Request], ctx.policy, host, at..at)
         })
 }
 
-/// Whether a lease or a booking keeps `host` on at this time.
-fn is_leased_at(
-    ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
-    host: &HostName,
-    at: Timestamp,
-) -> bool {
-    let record = ctx.ledger.host(host);
-    if is_set_aside_and_off(ctx, host) || record.booked_off_until(at).is_some() {
-        return false;
-    }
-
-    voters
-        .stays_stated_at(host, at)
-        .any(|reason| matches!(reason.source(), StaySource::Lease | StaySource::Booking))
-}
-
 /// Each host that a lease keeps on for the next run of a job, with the ID of that job.
-pub fn leased_for_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> Vec<(HostName, String)> {
+pub fn leased_for_backups(ctx: &PlanContext<'_>, voters: &Outlook) -> Vec<(HostName, String)> {
     let mut leased = Vec::new();
     for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
         let Some(at) = job.next_run else { continue };
-        let hosts = ctx.policy.hosts().keys().filter(|host| is_leased_at(ctx, voters, host, at));
+        let hosts = ctx
+            .policy
+            .hosts()
+            .keys()
+            .filter(|host| voters.is_on_for(&[Cause::Request], ctx.policy, host, at..at));
         leased.extend(hosts.map(|host| (host.clone(), job.id.clone())));
     }
     leased
@@ -570,7 +552,7 @@ policies:
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
 
         let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {
-            missed(ctx, &VoteOutlook::new(ctx), std::slice::from_ref(job), &storages)
+            missed(ctx, &Outlook::new(ctx), std::slice::from_ref(job), &storages)
         });
         found.into_iter().map(|block| format!("{}: {}", block.code, block.sentence)).collect()
     }

@@ -10,10 +10,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{Answer, BackupJob, HostName, Question, Tier};
 
+use crate::facts::input::own_times::windows;
 use crate::facts::power_cycle::shortest_sleep;
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::own_hours::own_reasons;
-use crate::plan::outlook::{StaySource, VoteOutlook};
+use crate::plan::timeline::{Cause, Outlook};
 use crate::reasons::schedule::time_off::is_not_ready;
 
 /// Windows that follow each other without a sleep are traced back this far.
@@ -23,7 +23,7 @@ const LOOKS_BACK: Duration = Duration::from_hours(7 * 24);
 /// have it on in time.
 pub(super) fn prevent_wake(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
@@ -43,7 +43,10 @@ pub(super) fn prevent_wake(
     while at < wanted_from + LOOKS_BACK {
         // A host that is on at any time from here on does not sleep before the run.
         let awake_from = wanted_from - shortest_sleep;
-        if is_woken_in_time(wanted_from) || is_on_anyway(ctx, voters, host, awake_from..at) {
+        // A request and the vote both wake it in quiet hours.
+        if is_woken_in_time(wanted_from)
+            || voters.is_on_for(&[Cause::Request, Cause::Vote], ctx.policy, host, awake_from..at)
+        {
             return false;
         }
 
@@ -79,26 +82,8 @@ pub(super) fn first_opening(
         Some(job.run_after(times.start, ctx.policy.zone())? - before)
     });
 
-    own_reasons(ctx.policy, host, None, times.clone())
-        .map(|window| window.stated_times().start)
+    windows(ctx.policy, host, times.clone())
+        .map(|(_, window)| window.opens)
         .chain(for_backups)
         .min()
-}
-
-/// Whether a request or its vote has `host` on within these `times`. Both wake it in quiet hours.
-fn is_on_anyway(
-    ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
-    host: &HostName,
-    times: Range<Timestamp>,
-) -> bool {
-    let is_requested = voters.own_reasons(ctx.policy, host, &times).into_iter().any(|reason| {
-        let stated = reason.stated_times();
-        matches!(reason.source(), StaySource::Lease | StaySource::Booking)
-            && stated.start <= times.end
-            && times.start < stated.end
-    });
-    let has_vote_at = |time| voters.voters_at(ctx.policy, time).contains(&host);
-
-    is_requested || has_vote_at(times.start) || has_vote_at(times.end)
 }

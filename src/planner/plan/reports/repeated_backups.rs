@@ -9,12 +9,13 @@ use jiff::Timestamp;
 use spot_model::{BackupJob, HostName};
 use spot_policy::Policy;
 
-use super::backup_hosts::{is_on_at, servers_of, sleeps_with_storage};
+use super::backup_hosts::{servers_of, sleeps_with_storage};
 use super::quiet_hours::first_opening;
 use crate::facts::Guest;
+use crate::facts::input::graph::Kind;
 use crate::facts::input::storage_servers::Server;
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::VoteOutlook;
+use crate::plan::timeline::Outlook;
 
 /// The next boot of a host is looked for this far ahead, which includes every weekly window.
 const LOOKS_AHEAD: Duration = Duration::from_hours(8 * 24);
@@ -34,13 +35,19 @@ pub(super) fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) 
 /// that time. A server whose window opens together with that of `host` may still be booting.
 pub(super) fn server_off_at_boot(
     ctx: &PlanContext<'_>,
-    voters: &VoteOutlook,
+    voters: &Outlook,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<String> {
     let name = job.storage.as_ref()?;
-    let woken_first = ctx.graph.awaited_by(host).cloned().collect::<Vec<_>>();
+    // A server that is woken only for a repeated run is not relied on: a pause may keep it off.
+    let is_woken_for_repeat = |server: &&Server| {
+        let mut edges = ctx.graph.edges_to(server).filter(|edge| edge.from == *host).peekable();
+        edges.peek().is_some() && edges.all(|edge| edge.kind == Kind::Repeat)
+    };
+    let woken_first: Vec<_> =
+        ctx.graph.awaited_by(host).filter(|server| !is_woken_for_repeat(server)).cloned().collect();
 
     let mut hosts = ctx
         .policy
@@ -59,7 +66,7 @@ pub(super) fn server_off_at_boot(
     let boot =
         first_opening(ctx, host, at..at + LOOKS_AHEAD).map(|opens| [opens - ctx.lead(host), opens]);
     let is_on = |server: &HostName| {
-        boot.is_some_and(|times| times.iter().all(|at| is_on_at(ctx.policy, voters, server, *at)))
+        boot.is_some_and(|times| times.iter().all(|at| voters.is_on_at(ctx.policy, server, *at)))
     };
     let runs = |server: Guest<'_>| {
         boot.is_some_and(|times| times.iter().all(|at| server.own_window_open_at(*at).is_some()))

@@ -9,7 +9,7 @@ use spot_model::HostName;
 use crate::facts::hosts::wake_card;
 use crate::facts::priority::pause::kept_off;
 use crate::facts::{Blocked, Guest};
-use crate::plan::VoteOutlook;
+use crate::plan::Outlook;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::constraints::target::has_machine_version;
 use crate::plan::context::PlanContext;
@@ -19,7 +19,7 @@ use crate::reasons::ReasonSource;
 use crate::reasons::votes::votes_of;
 
 /// What would block the sleep of each such host that has no other reason to be on.
-pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
+pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &Outlook) -> Vec<Blocked> {
     let voters = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx));
 
     let ctx = &ctx.cached_only();

@@ -37,7 +37,7 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
 /// A host that cannot go off is given the vote, so that another one can sleep. Other votes would
 /// not save its hours.
 fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
-    match plan.reports.vote_outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
+    match plan.reports.outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
         // It is not expected to wake. The findings say why if it has been tested before.
         Some((OnKind::Blocked, _)) => {
             let setback = plan.reports.findings.iter().find(|block| {
@@ -67,8 +67,15 @@ pub fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
         (OnKind::Schedule, ReasonCode::Signal) => {
             ("a signal in its policy keeps it on".to_owned(), Text::default())
         }
-        (OnKind::Schedule, ReasonCode::Upkeep) => (reason.sentence.clone(), Text::default()),
-        (OnKind::Schedule, _) => (
+        (OnKind::Schedule, _) if reason.is_upkeep() => {
+            return cause(
+                kind,
+                ReasonCode::Upkeep.as_str(),
+                reason.sentence.clone(),
+                Text::default(),
+            );
+        }
+        (OnKind::Schedule | OnKind::Upkeep, _) => (
             reason.sentence.clone(),
             Text::from("shorten its windows; `spot advise` shows the hours in which it was used"),
         ),
@@ -124,12 +131,12 @@ fn shorter_lease(host: &HostName, code: &ReasonCode) -> Text {
     }
 }
 
-pub(super) fn vote() -> OnCause {
+fn vote() -> OnCause {
     let code = ReasonCode::Votes;
     cause(
         OnKind::Vote,
         code.as_str(),
-        "the cluster needs its vote".to_owned(),
+        phrase!(REASONS, "votes/any"),
         Text::from("`spot quorum --advise` shows whether more hosts could sleep, and how"),
     )
 }

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use jiff::Timestamp;
 
-use crate::plan::outlook::Assumption;
-use crate::plan::outlook::own_hours::without;
+use crate::facts::input::own_times::without;
+use crate::plan::timeline::Assumption;
 use crate::status::{Published, WindowPart, WindowView};
 
 /// Whether the host of a window is kept off for all that is left of it.
@@ -33,15 +33,15 @@ pub(in crate::status) fn with_pauses(window: WindowView, published: &Published) 
 
 /// What pauses leave of the rest of a window; `None` if they take nothing from it.
 fn parts_left(window: &WindowView, published: &Published) -> Option<Vec<Range<Timestamp>>> {
-    let Published { status, vote_outlook, upkeep, .. } = published;
-    let outlook = vote_outlook.hosts.get(&window.host)?;
+    let Published { status, outlook, .. } = published;
+    let outlook = outlook.hosts.get(&window.host)?;
     if status.booked_windows().contains(window) {
         return outlook.stays.iter().all(|stay| stay.from != window.opens).then(Vec::new);
     }
 
     let rest = window.opens.max(status.at)..window.drawn_until(None, status.at);
     // No pause applies to a host that is left alone, or to a window for upkeep.
-    if rest.is_empty() || outlook.set_aside.is_some() || upkeep.contains(window) {
+    if rest.is_empty() || outlook.set_aside.is_some() || window.upkeep {
         return None;
     }
 

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_messages::ReasonCode;
 use spot_model::Vmid;
 
-use super::{DAYS, HostHours, Outlook, PowerOffTime};
+use super::{DAYS, HostHours, PowerOffTime};
 use crate::ledger::OnKind;
 use crate::status::{HostView, Published};
 
@@ -50,16 +50,17 @@ impl Published {
         };
 
         let assumed = self.with_end_of_use(host, &end);
-        let outlook = Outlook::of(&assumed, DAYS)?;
-        let hours = outlook.hours(host);
-        let power_off = Some(hours.power_off_after(now)).filter(|off| off.earliest < outlook.end());
+        let timeline = assumed.timeline(DAYS)?;
+        let hours = timeline.hours(&host.name);
+        let power_off =
+            Some(hours.power_off_after(now)).filter(|off| off.earliest < timeline.end());
         Some(HoursAfterUse { hours, idle_guests, power_off })
     }
 
     fn with_end_of_use(&self, host: &HostView, end: &RangeInclusive<Timestamp>) -> Published {
         let mut assumed = self.clone();
         let uses = assumed
-            .vote_outlook
+            .outlook
             .hosts
             .get_mut(&host.name)
             .into_iter()

@@ -7,6 +7,8 @@ use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Question};
 use spot_planner::facts::Blocked;
 use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Wants};
+use spot_planner::plan::USE_KNOWN_WITHIN;
+use spot_planner::status::week::{DAYS, WeekPeriod, time_words};
 use spot_planner::status::{CommandState, CommandView, CommandWant};
 
 use super::{REREAD_TIMEOUT, TurnSnapshot, holder};
@@ -78,14 +80,21 @@ impl TurnSnapshot<'_> {
         let is_requested = reason.code == ReasonCode::LeaseAwake && reason.until == until;
         let end = if is_requested { WaitEnd::Fixed } else { WaitEnd::MayComeEarlier };
 
-        let mut view = self.waiting_or_refused(command, &why, remedy, until, end, true);
-        if until.is_some()
-            && let Some(obstacle) = self.plan.reports.vote_outlook.kept_on_by_guests(host)
-        {
-            view.sentence += &format!(". After that it stays on as long as {obstacle}");
-            view.until = None;
+        Some(self.waiting_or_refused(command, &why, remedy, until, end, true))
+    }
+
+    /// What may keep the host of a `spot down` on after a wait that lasts `until` that time.
+    fn delay_after(&self, command: &CommandView, until: Timestamp) -> Option<WeekPeriod> {
+        if command.want != CommandWant::Down || command.guest.is_some() {
+            return None;
         }
-        Some(view)
+        let hours = self.published?.timeline(DAYS)?.hours(&command.host);
+        let latest = hours.power_off_after(until).latest;
+
+        // A spike of load can delay any power-off by a few minutes.
+        let delayed = until + USE_KNOWN_WITHIN;
+        let mut periods = hours.periods.into_iter();
+        periods.find(|period| delayed < period.until && period.until <= latest)
     }
 
     pub(super) fn blocks_of(&self, command: &CommandView) -> impl Iterator<Item = &Blocked> {
@@ -231,17 +240,25 @@ impl TurnSnapshot<'_> {
 
         // Some sentences name the time themselves.
         let unnamed_end = until.filter(|until| !Text::from(why).names_time(*until));
-        let sentence = match unnamed_end {
+        let delay = until.and_then(|until| self.delay_after(command, until));
+        let mut sentence = match unnamed_end {
             Some(until) if command.want == CommandWant::Down => {
-                let waits = match end {
-                    WaitEnd::Fixed => "cannot go off before",
-                    WaitEnd::MayComeEarlier => "may have to stay on until",
+                let waits = match (end, &delay) {
+                    (WaitEnd::Fixed, None) => "cannot go off before",
+                    (WaitEnd::Fixed, Some(_)) => "stays on until",
+                    (WaitEnd::MayComeEarlier, _) => "may have to stay on until",
                 };
-                format!("{} {waits} {until:.0}: {why}", command.host)
+                format!("{} {waits} {}: {why}", command.host, time_words(until, delay.is_none()))
             }
             Some(until) => format!("spot waits until {until:.0}: {why}"),
             None => why.to_owned(),
         };
+
+        if let Some(delay) = delay.as_ref().filter(|delay| !why.contains(&delay.sentence)) {
+            let stays = if delay.open { "may stay" } else { "stays" };
+            sentence += &format!(". After that it {stays} on ({})", delay.sentence);
+        }
+        let until = until.filter(|_| delay.is_none());
         CommandView { remedy, until, ..command.clone().with_state(self.now, state, sentence) }
     }
 }

@@ -97,6 +97,7 @@ impl Home {
         seen.at.civil = now;
         progress
             .update(&TurnSnapshot {
+                published: None,
                 policy: None,
                 plan,
                 ledger,
@@ -122,8 +123,16 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
         Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into(), command: None }]);
     let drain = home.annas_command(0, HostState::On);
     let Home { plan, ledger, seen, .. } = &home;
-    let turn =
-        TurnSnapshot { policy: None, plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
+    let turn = TurnSnapshot {
+        published: None,
+        policy: None,
+        plan,
+        ledger,
+        seen,
+        hosts: &[],
+        entries: &[],
+        now: at(0),
+    };
 
     let step = turn.step(&drain, &mut at(0)).applied_to(drain, at(0)).sentence;
     assert!(step.starts_with("spot checks that no guest is left on host3"), "{step}");
@@ -352,6 +361,7 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
         // The cluster was read at second 599, and the turn ends at second 601.
         let Home { progress, plan, ledger, seen, .. } = &mut home;
         let turn = TurnSnapshot {
+            published: None,
             policy: None,
             plan,
             ledger,
@@ -502,6 +512,7 @@ fn without_a_plan_no_command_ends() {
         let entries = [];
         let Home { progress, ledger, seen, .. } = home;
         progress.update(&TurnSnapshot {
+            published: None,
             policy: None,
             plan: &plan,
             ledger,

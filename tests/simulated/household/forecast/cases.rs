@@ -68,7 +68,6 @@ fn homes_keep_their_hours() {
 }
 
 fn only_backups_are_uncertain() {
-    // Until a host has been on, `spot` cannot know whether it needs upkeep.
     let agenda = agenda(&run(&home("{ ends: Tue 16:05 }")));
 
     let periods: Vec<_> = agenda.hours[0]

@@ -112,7 +112,7 @@ async fn instruct(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let _owner = house.take(OWNER)?;
     let length = hours(random.u64(1..30));
-    match random.u8(..8) {
+    match random.u8(..10) {
         0 | 1 => house.tell_spot(json!({ "down": host, "yes": true })),
         2 => house.tell_spot(json!({ "down": host, "for": written(length), "yes": true })),
         3 | 4 => {
@@ -122,6 +122,7 @@ async fn instruct(house: &House, random: &mut Rng) -> Option<()> {
         }
         5 => house.tell_spot(json!({ "drain": host, "yes": true })),
         6 => house.tell_spot(json!({ "freeze": host })),
+        7 | 8 => house.tell_spot(json!({ "skip": host })),
         _ => house.happen(json!({ "press": host })),
     }
     Some(())

@@ -33,8 +33,9 @@ keys:
   busy_while:
     events: [{ at: "Mon 03:00", check: { logins-HOST: idle } }]
     policy: { hosts: { HOST: { busy_while: [logins-HOST] } } }
+  # What is due is known only once the host has been on.
   upkeep:
-    hosts: [{ name: HOST, certificate: { ends_in_days: 12 } }]
+    hosts: [{ name: HOST, state: "on", certificate: { ends_in_days: 12 } }]
     policy: { hosts: { HOST: { upkeep: true } } }
   serves:
     storages: [{ name: nas-HOST, shared: true, kind: nfs, served_by: HOST, hosts: [host2, host3] }]
@@ -47,6 +48,14 @@ keys:
   for_backups:
     backups: [{ id: job-HOST, schedule: "23:30", storage: local, all: 1, lasts: 20m }]
     policy: { policies: [{ name: backups-HOST, hosts: [HOST], for_backups: { storage: local, before: 10m } }] }
+  backup:
+    guests: [{ vmid: VMID1, kind: ct, host: HOST, onboot: true, disks: [{ storage: local-lvm }] }]
+    backups: [{ id: own-HOST, schedule: "01:30", storage: local, vmid: "VMID1", lasts: 10m }]
+    policy: { guests: [{ match: { vmid: [VMID1] }, otherwise: shutdown }] }
+  backup_server:
+    storages: [{ name: store-HOST, shared: true, kind: nfs, content: backup, served_by: HOST }]
+    backups: [{ id: to-HOST, schedule: "02:30", storage: store-HOST, vmid: "103", lasts: 10m }]
+    policy: { hosts: { HOST: { serves: [{ storage: store-HOST, busy_when: backups }] } } }
   cheapest:
     policy: { policies: [{ name: cheap-HOST, hosts: [HOST], cheapest: price, run: [{ from: "04:00", to: "09:00", for: 150m }] }] }
   when:

@@ -26,6 +26,7 @@ const COMMANDS: &[(&str, &str)] = &[
     ("down_for", "{ down: host2, for: 8h }"),
     ("day_off", "{ down: host2, from: Tue 00:00, for: 1d }"),
     ("book_off", "{ down: host2, from: Mon 21:00, for: 1h }"),
+    ("skip", "{ skip: host2 }"),
     ("undo", "{ undo: host2 }"),
     ("release", "{ release: host2 }"),
     ("drain", "{ drain: host2 }"),

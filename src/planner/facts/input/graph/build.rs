@@ -11,6 +11,7 @@ use super::edge::{Edge, Kind, User};
 use super::providers::{Candidate, Providers, UnknownNeed};
 use crate::facts::input::guest_storages::GuestStorages;
 use crate::facts::input::identity::{Bearer, macs_of};
+use crate::facts::input::repeated_runs;
 use crate::facts::input::storage_links::{ServedStorage, StorageLinks, may_switch_storages};
 use crate::facts::input::storage_servers::{Source, StorageServer, StorageServers, is_pbs};
 use crate::ledger::{Ledger, Server};
@@ -117,6 +118,10 @@ impl<'a> Builder<'a> {
 
         for job in self.jobs() {
             found.of_jobs.entry(job.id.clone()).or_insert_with(|| self.edges_of_job(job));
+        }
+
+        for job in self.ledger.backups.jobs.iter().filter(|job| job.repeats) {
+            found.edges.extend(self.edges_of_repeated_run(job, &found.of_jobs[&job.id]));
         }
 
         let in_guests = self.servers.into_iter().map(|(name, all)| (name.to_owned(), all.guests));
@@ -293,6 +298,18 @@ impl<'a> Builder<'a> {
             Some(_) | None => &[],
         };
         self.ledger.backups.jobs.iter().chain(listed)
+    }
+
+    /// What hosts need for their next boot, of all that the tasks of `job` need.
+    fn edges_of_repeated_run(&self, job: &BackupJob, of_job: &[Edge]) -> Vec<Edge> {
+        let is_repeated = |edge: &&Edge| {
+            edge.is_certain
+                && edge.joins_hosts()
+                && repeated_runs::wakes(self.policy, job, &edge.to)
+                && repeated_runs::is_pending(self.ledger, job, &edge.from, self.seen.at.civil)
+        };
+        let of_host = |edge: &Edge| Edge { user: User::Host, kind: Kind::Repeat, ..edge.clone() };
+        of_job.iter().filter(is_repeated).map(of_host).collect()
     }
 
     fn edges_of_job(&self, job: &'a BackupJob) -> Vec<Edge> {

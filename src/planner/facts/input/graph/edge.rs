@@ -52,6 +52,8 @@ pub enum Kind {
     /// see.
     Boot,
     Backup,
+    /// A backup that PVE repeats when the host boots, because the host has slept through it.
+    Repeat,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,6 +90,7 @@ impl Kind {
             Kind::Mount | Kind::Share => (Always, Always, true, true, true),
             Kind::Boot => (UntilItRuns, UntilItRuns, true, false, true),
             Kind::Backup => (Always, WhileItRuns, false, false, false),
+            Kind::Repeat => (Always, Always, true, false, true),
         };
         Effects { wakes, keeps_on, orders_start, orders_stop, yields }
     }

@@ -157,6 +157,7 @@ fn the_manual_has_the_table_of_the_kinds() {
         (Kind::Share, "an `nfs` or `cifs` storage"),
         (Kind::Boot, "any other storage"),
         (Kind::Backup, "a backup job"),
+        (Kind::Repeat, "the same, at the boot"),
     ] {
         let Effects { wakes, keeps_on, orders_start, orders_stop, yields } = kind.effects();
         let cells =

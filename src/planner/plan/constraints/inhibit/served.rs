@@ -166,6 +166,14 @@ pub fn storage_user<'a>(
 /// known from its job.
 fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, served: &StorageServer) -> PlanResult {
     let storage = served.storage.as_str();
+    let mut repeats = ctx.graph.edges_to(&served.server).filter(|edge| {
+        let is_on = ctx.seen.is_member(&edge.from) || ctx.being_woken.contains(&edge.from);
+        edge.kind == Kind::Repeat && edge.is_for(storage) && is_on && !must_go_off(ctx, host)
+    });
+    if let Some(repeat) = repeats.next() {
+        return blocked!("serves_backups", host, storage, on = repeat.from).lasting();
+    }
+
     if !served.takes_backups(ctx.seen) {
         // Even with `busy_when: guests`, a job that is known to need it is not cut off.
         let known = hosts_backing_up_with(ctx, storage).find(|on| *on != host);

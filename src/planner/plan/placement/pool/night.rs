@@ -5,7 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{HostName, Vmid};
+use spot_messages::phrase;
+use spot_model::{HostName, Observation, Vmid};
 
 use super::choice::PoolProblem;
 use crate::facts::guests::obstacle::{may_restart, with_missing_rule_remedy};
@@ -25,6 +26,26 @@ pub struct Carrier {
     /// Why the host cannot sleep, told of one of the guests that it carries: what depends on that
     /// guest, or what keeps it from migrating.
     pub obstacle: Option<(Vmid, Blocked)>,
+}
+
+impl Carrier {
+    pub fn sentence(&self, seen: &Observation) -> String {
+        let Carrier { host, carries, obstacle } = self;
+        let (_, carried) = carries.coded();
+        let why = match obstacle {
+            Some((guest, block)) if carries.guests == [*guest] => {
+                format!("guest {guest} {}", block.sentence)
+            }
+            Some((guest, block)) => format!("{carried}; guest {guest} {}", block.sentence),
+            None => carried,
+        };
+
+        if seen.is_member(host) {
+            phrase!(REASONS, "night", host, why)
+        } else {
+            format!("{host} is to be woken in place of a more expensive host: {why}")
+        }
+    }
 }
 
 pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {

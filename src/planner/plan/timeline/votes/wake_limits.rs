@@ -6,8 +6,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_policy::Policy;
 
-use crate::plan::outlook::settings::HostTerms;
 use crate::plan::placement::pool::hysteresis::local_day;
+use crate::plan::timeline::settings::HostTerms;
 
 /// A delayed wake cannot begin ahead of its time, so the host is this much later still.
 const ASSUMED_BOOT: Duration = Duration::from_mins(5);

@@ -8,10 +8,10 @@ use spot_policy::Policy;
 
 use super::candidate::{CandidateState, VoterPriority};
 use super::wake_limits::WakeLimits;
-use super::{Course, FutureVoter, VoteOutlook};
-use crate::plan::outlook::own_hours::{OwnHours, OwnReason};
+use super::{Course, FutureVoter, Outlook};
 use crate::plan::placement::pool::stay::ExpectedStay;
 use crate::plan::placement::pool::voters::cost::{ReadyHost, Role};
+use crate::plan::timeline::own_hours::{OwnHours, OwnReason};
 
 /// An outlook ends after this many edges of windows and leases.
 const EDGES_AT_MOST: usize = 3_000;
@@ -82,7 +82,7 @@ impl RankedCandidate<'_> {
     }
 }
 
-impl VoteOutlook {
+impl Outlook {
     /// The intervals that touch these `times`, beginning with the present voters.
     pub(super) fn intervals(
         &self,

@@ -1,4 +1,4 @@
-//! What each plan notes about a host, so that the status can work out its later hours on demand:
+//! What each plan notes about a host, so that a timeline can work out its later hours on demand:
 //! the reasons that it has beside its windows and its vote, and what keeps it on or off.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, phrase};
 use spot_model::request::Move;
-use spot_model::{HostName, Vmid};
+use spot_model::{BackupJob, HostName, Vmid};
 use spot_policy::{HostSettings, Inhibitor, Policy};
 
 use super::settings::{GuestTerms, HostTerms};
@@ -16,6 +16,7 @@ use super::users::{User, users};
 use crate::facts::Guest;
 use crate::facts::backups::backup_needs;
 use crate::facts::hosts::wake_card;
+use crate::facts::input::repeated_runs;
 use crate::facts::leases::requests;
 use crate::facts::power_cycle::{
     boot_time, end_of_min_on, has_unmeasured_hook, hook_time, shortest_sleep, sleep_before_backups,
@@ -26,7 +27,7 @@ use crate::facts::priority::pause::{ActivePause, allows_staying_on, pause_agains
 use crate::facts::usage::activity::{WATCHES_FOR, use_state};
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::facts::usage::waits;
-use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, SHORTEST_SLEEP};
+use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::machines;
 use crate::plan::constraints::rules::is_backup_running;
@@ -49,7 +50,7 @@ pub const USE_KNOWN_WITHIN: Duration = WATCHES_FOR.saturating_add(SPIKES_DELAY_A
 /// The migrations before a sleep are assumed to take this long at most.
 const ASSUMED_DRAIN: Duration = Duration::from_mins(10);
 /// The time by which a host is woken ahead of a window is shown only if it is longer than this.
-const SHOWN_LEAD: Duration = Duration::from_mins(10);
+pub const SHOWN_LEAD: Duration = Duration::from_mins(10);
 
 /// What a forecast assumes of everything that keeps a host on for an unknown time, such as a film
 /// or a backup: that it ends at once, or that it lasts as long as it may.
@@ -109,8 +110,12 @@ pub struct HostOutlook {
     pub may_be_broken: bool,
     /// A signal keeps it off, and nobody knows for how long.
     pub is_paused_by_signal: bool,
-    /// It has `upkeep:`, but has never told what is due.
-    pub has_unknown_upkeep: bool,
+    /// The backup jobs that have nothing new to back up there.
+    pub up_to_date: BTreeSet<String>,
+    /// The jobs that PVE repeats at its next boot if it misses a run.
+    pub repeats: Vec<RepeatedJob>,
+    /// Its present pause has no named end, and ends with the first backup after this time.
+    pub woken_for_backups_after: Option<Timestamp>,
     /// The hosts that need it for as long as they are on.
     pub users: Vec<User>,
     /// The numbers of the guest rules in whose windows a guest may keep it on.
@@ -125,6 +130,16 @@ pub struct HostOutlook {
     pub lead_may_grow_by: Duration,
     /// How long before the backups of each policy the host is woken.
     pub backup_leads: BTreeMap<String, Duration>,
+}
+
+/// A job with "Repeat missed", as it concerns one host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RepeatedJob {
+    pub job: String,
+    /// The hosts that are woken for the repeated run.
+    pub servers: BTreeSet<HostName>,
+    /// The host has missed a run already.
+    pub is_pending: bool,
 }
 
 /// A time in which a host has a reason to be on.
@@ -144,6 +159,8 @@ pub struct ForeseenStay {
     pub guest_elsewhere: Option<GuestElsewhere>,
     /// It is a window that lasts until its backups have ended.
     pub ends_with_backup: bool,
+    /// The guests may change in it, so that a backup becomes due.
+    pub is_use: bool,
 }
 
 /// Where a stay comes from, which decides what takes priority over it.
@@ -265,7 +282,8 @@ impl HostOutlook {
             },
             is_paused_by_signal: ctx.pausing_signal(host).is_some(),
             guest_schedules: guest_schedules(ctx, host),
-            has_unknown_upkeep: !unknown_upkeep(ctx, host).is_zero(),
+            up_to_date: up_to_date(ctx, host),
+            repeats: repeated_jobs(ctx, host),
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings)
                 .max(sleep_before_backups(ctx, host, settings)),
@@ -283,6 +301,15 @@ impl HostOutlook {
         if let Some(pause) = by_people.into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
         }
+        self.woken_for_backups_after = pauses(ctx, host)
+            .iter()
+            .map(|pause| match pause.by {
+                PausedBy::Shutdown => pause.end(),
+                PausedBy::Command(_) | PausedBy::Booking(_) | PausedBy::Idleness => {
+                    pause.end().min(pause.since + WINDOW_COUNTS_AS_OPEN)
+                }
+            })
+            .max();
         self.may_stay_on_in_pause = allows_staying_on(ctx, host);
 
         let later_demand = Wish::demand(Timestamp::MAX);
@@ -330,6 +357,19 @@ impl HostOutlook {
                 .sum();
             self.lead = boot + Duration::from_secs(delay_seconds);
         }
+    }
+
+    /// Ends the pauses without a named end `at` that time, unless they end earlier.
+    pub(super) fn end_plain_pauses(&mut self, at: Timestamp) {
+        let plain =
+            self.pauses.iter_mut().filter(|pause| !self.pauses_against_demand.contains(pause));
+        for pause in plain.chain(&mut self.idle_pause) {
+            pause.end = pause.end.min(at);
+        }
+    }
+
+    pub(super) fn repeats(&self, job: &str) -> Option<&RepeatedJob> {
+        self.repeats.iter().find(|repeated| repeated.job == job)
     }
 
     /// The times in which the windows of the host do not count.
@@ -433,6 +473,7 @@ impl ForeseenStay {
             lead: None,
             guest_elsewhere: None,
             ends_with_backup: false,
+            is_use: kind.is_use(),
         }
     }
 
@@ -471,7 +512,8 @@ impl ForeseenStay {
             Trust::From(reason.since)
         };
 
-        let open = ForeseenStay::open(beginning(ctx), reason.kind(), reason.sentence.clone());
+        let kind = if reason.is_upkeep() { OnKind::Upkeep } else { reason.kind() };
+        let open = ForeseenStay::open(beginning(ctx), kind, reason.sentence.clone());
         let source = source_of(reason);
         let stated_end = reason.until.or((source == StaySource::Lease).then_some(Timestamp::MAX));
         let from = reason.since.min(open.from);
@@ -480,12 +522,7 @@ impl ForeseenStay {
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let early_end = early_end::of_lease(ctx, host, reason).unwrap_or(Timestamp::MAX);
-            let delay = unknown_upkeep(ctx, host);
-            ForeseenStay {
-                earliest_end: stay.earliest_end.min(early_end),
-                latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
-                ..stay
-            }
+            ForeseenStay { earliest_end: stay.earliest_end.min(early_end), ..stay }
         } else if reason.source.properties().follows_measurement && reason.until.is_none() {
             ForeseenStay { latest_end: Timestamp::MAX, ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
@@ -539,6 +576,7 @@ impl ForeseenStay {
         let mut stay = ForeseenStay::open(beginning(ctx), OnKind::InUse, sentence);
         if !use_state(ctx, guest).is_in_use() {
             stay.latest_end = ctx.now + USE_KNOWN_WITHIN;
+            stay.is_use = false;
         }
         Some(ForeseenStay { trust: Trust::KeepsVote, ..stay })
     }
@@ -568,11 +606,25 @@ pub(in crate::plan) fn awaited_guests<'a>(
     })
 }
 
-/// How long upkeep may delay the sleep of a host that has never told what is due.
-fn unknown_upkeep(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
-    let has_upkeep = ctx.policy.host(host).is_some_and(|settings| settings.upkeep);
-    let is_unread = ctx.ledger.host(host).upkeep.health.zone.is_none();
-    if has_upkeep && is_unread { MAX_UNKNOWN_LENGTH } else { Duration::ZERO }
+fn up_to_date(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<String> {
+    let jobs = ctx.ledger.backups.wakes.needs_of(host).into_iter().flat_map(BTreeMap::keys);
+    jobs.filter(|job| !ctx.ledger.is_outdated_after_present_run(host, job, ctx.now))
+        .cloned()
+        .collect()
+}
+
+fn repeated_jobs(ctx: &PlanContext<'_>, host: &HostName) -> Vec<RepeatedJob> {
+    let repeated = |job: &BackupJob| {
+        let edges = ctx.graph.edges_of_job(job).iter();
+        let servers: BTreeSet<_> = edges
+            .filter(|edge| edge.from == *host && edge.is_certain && edge.joins_hosts())
+            .filter(|edge| repeated_runs::wakes(ctx.policy, job, &edge.to))
+            .map(|edge| edge.to.clone())
+            .collect();
+        let is_pending = repeated_runs::is_pending(ctx.ledger, job, host, ctx.now);
+        (!servers.is_empty()).then(|| RepeatedJob { job: job.id.clone(), servers, is_pending })
+    };
+    ctx.ledger.backups.jobs.iter().filter(|job| job.repeats).filter_map(repeated).collect()
 }
 
 /// Whether guests may have to migrate before `host` sleeps.
@@ -617,7 +669,8 @@ fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> 
     }
 
     // The wake that brings an untested host up also counts as its test.
-    let will_be_tested = !ctx.proven(host) && !ctx.state(host).serves();
+    let will_be_tested = !ctx.proven(host)
+        && (!ctx.state(host).serves() || ctx.ledger.test_wakes.contains_key(host));
     let obstacle = match lasting_obstacle(ctx, host) {
         Some(present) if !will_be_tested => present,
         Some(_) | None => LastingObstacle::StuckGuest(stuck_after_its_start(ctx, host)?),

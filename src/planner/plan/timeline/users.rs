@@ -6,6 +6,7 @@ use spot_model::HostName;
 
 use crate::facts::Guest;
 use crate::facts::input::graph::{Edge, Kind, When};
+use crate::facts::input::guest_storages::starts_at_boot;
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::pause::pause_against;
 use crate::ledger::Server;
@@ -19,15 +20,16 @@ use crate::reasons::storage::needed_since;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Need {
     Nothing,
-    Wakes,
+    /// It wakes the server, unless it is on only as a server itself and starts no guests.
+    ForItsGuests,
+    Always,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct User {
     pub host: HostName,
+    /// Beyond this it may need the server whenever it is on, as for a guest that may move there.
     pub certain: Need,
-    /// This also counts guests that may move there, and those whose disks are not known.
-    pub possible: Need,
     /// A pause of the server takes priority over what the host needs until its next power-off.
     pub is_overruled: bool,
     /// The server goes off although the host is on: it was sent off, and only a mount needs it.
@@ -35,7 +37,7 @@ pub struct User {
 }
 
 impl User {
-    fn new(ctx: &PlanContext<'_>, server: &HostName, host: &HostName, need: Need) -> User {
+    fn new(ctx: &PlanContext<'_>, server: &HostName, host: &HostName, certain: Need) -> User {
         // A host that is still being woken counts from the moment at which it joins the cluster.
         let since = needed_since(ctx, server, host, Some(ctx.now)).unwrap_or(ctx.now);
         let is_overruled = pause_against(ctx, server, Wish::demand(since)).is_some();
@@ -44,9 +46,10 @@ impl User {
             && ctx
                 .graph
                 .edges_into(server)
+                .filter(|edge| edge.kind != Kind::Repeat)
                 .any(|edge| edge.from == *host && edge.kind.effects().yields)
             && !is_needed_by_others(ctx, server, &BTreeSet::from([host.clone()]));
-        User { host: host.clone(), certain: need, possible: need, is_overruled, is_cut_off }
+        User { host: host.clone(), certain, is_overruled, is_cut_off }
     }
 }
 
@@ -62,25 +65,32 @@ pub(super) fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<User> {
     ctx.policy
         .hosts()
         .keys()
-        .map(|host| {
+        .filter_map(|host| {
             let is_on = |on: &HostName| on == host;
             if has_needed_guest && kept_for_others(ctx, server, &is_on).is_some() {
-                User::new(ctx, server, host, Need::Wakes)
+                Some(User::new(ctx, server, host, Need::ForItsGuests))
             } else {
                 user_of_storages(ctx, server, host)
             }
         })
-        .filter(|user| user.possible != Need::Nothing)
         .collect()
 }
 
-fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -> User {
-    let edges = || ctx.graph.edges_to(&Server::Host(server.clone()));
-    let need = |is_so| if is_so { Need::Wakes } else { Need::Nothing };
+fn user_of_storages(ctx: &PlanContext<'_>, server: &HostName, host: &HostName) -> Option<User> {
+    let node = Server::Host(server.clone());
+    // A repeated backup needs it for one boot only, which is a matter of `backups`.
+    let edges = || ctx.graph.edges_to(&node).filter(|edge| edge.kind != Kind::Repeat);
+    let starts_with_host = |vmid| starts_at_boot(ctx.seen, ctx.ledger, vmid);
 
-    let is_certain = edges().any(|edge| edge.from == *host && is_certain_need(ctx, edge));
-    let is_possible = is_certain || edges().any(|edge| is_possible_need(ctx, edge, host));
-    User { possible: need(is_possible), ..User::new(ctx, server, host, need(is_certain)) }
+    let certain = edges()
+        .filter(|edge| edge.from == *host && is_certain_need(ctx, edge))
+        .map(|edge| match edge.guest().is_none_or(starts_with_host) {
+            true => Need::Always,
+            false => Need::ForItsGuests,
+        })
+        .max();
+    let is_possible = certain.is_some() || edges().any(|edge| is_possible_need(ctx, edge, host));
+    is_possible.then(|| User::new(ctx, server, host, certain.unwrap_or(Need::Nothing)))
 }
 
 /// Whether the server is on whenever the host of the user is.

@@ -1,7 +1,7 @@
 //! When is a host on for its own reasons, which are all but its vote and the needs of other hosts?
 //!
 //! [`own_reasons`] is the one list of them. The reports of missed backups read their stated times.
-//! The forecast and its choice of voters read the [`OwnHours`] that follow from them.
+//! The timeline and its choice of voters read the [`OwnHours`] that follow from them.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -13,13 +13,10 @@ use spot_policy::Policy;
 use spot_policy::calendar::Opening;
 
 use super::host::{Assumption, Ending, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
-use super::settings::{ScheduleTerms, WindowCertainty};
+use crate::facts::input::own_times::{self, without};
 use crate::ledger::OnKind;
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
 use crate::reasons::schedule::is_remainder_too_short;
-
-/// The most windows of one schedule that are listed: one every five minutes for a month.
-const WINDOWS_AT_MOST: usize = 10_000;
 
 /// One reason for a host to be on, now or later.
 #[derive(Clone, Copy)]
@@ -65,26 +62,11 @@ pub fn own_reasons<'a>(
     outlook: Option<&'a HostOutlook>,
     times: Range<Timestamp>,
 ) -> impl Iterator<Item = OwnReason<'a>> {
-    let is_in_range = move |opening: &Opening| opening.opens <= times.end;
-    let windows = policy
-        .rules()
-        .iter()
-        .filter(move |rule| rule.hosts.contains(host))
-        .filter(|rule| ScheduleTerms::of(rule).windows != WindowCertainty::DependsOnSignal)
-        .flat_map(move |rule| {
-            let (open, next) = rule.open_at(times.start);
-            let later = std::iter::successors(next.filter(is_in_range), move |last| {
-                let (_, next) = rule.open_at(last.opens);
-                next.filter(is_in_range)
-            });
-            open.into_iter()
-                .chain(later)
-                .take(WINDOWS_AT_MOST)
-                .filter(move |opening| {
-                    outlook.is_none_or(|outlook| !outlook.awaits_prices(&rule.name, opening.opens))
-                })
-                .map(|opening| OwnReason::Window { policy: &rule.name, opening })
-        });
+    let windows = own_times::windows(policy, host, times)
+        .filter(move |(policy, opening)| {
+            outlook.is_none_or(|outlook| !outlook.awaits_prices(policy, opening.opens))
+        })
+        .map(|(policy, opening)| OwnReason::Window { policy, opening });
 
     windows.chain(own_stays(outlook))
 }
@@ -104,6 +86,13 @@ impl OwnReason<'_> {
 
     pub fn is_window(self) -> bool {
         matches!(self, OwnReason::Window { .. })
+    }
+
+    pub fn is_use(self) -> bool {
+        match self {
+            OwnReason::Window { .. } => true,
+            OwnReason::Stay(stay) => stay.is_use,
+        }
     }
 
     pub fn has_unknown_end(self) -> bool {
@@ -286,18 +275,4 @@ fn window_if(
     let Range { start, end } = stated;
     let end = if assumption.is_hindered { end.min(start + idle_after) } else { end };
     (start..end, Trust::From(start + SHORTEST_VOTE_TURN))
-}
-
-/// The parts of `times` that lie in none of the `holes`.
-pub fn without(times: Range<Timestamp>, holes: &[Range<Timestamp>]) -> Vec<Range<Timestamp>> {
-    if times.is_empty() {
-        return Vec::new();
-    }
-
-    let mut left = Vec::from([times]);
-    for hole in holes {
-        let around = |Range { start, end }| [start..hole.start.min(end), hole.end.max(start)..end];
-        left = left.into_iter().flat_map(around).filter(|part| !part.is_empty()).collect();
-    }
-    left
 }

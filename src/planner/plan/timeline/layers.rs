@@ -1,40 +1,47 @@
-//! The periods in which hosts will be on, as far as that is known beforehand. The week, the agenda
-//! and the setup all show these.
-//!
-//! The hours are worked out for several courses, which differ in all that the forecast does not
-//! know or model. A time is certain only if they all agree on it.
+//! Lays the own hours, the votes and the needs of users over each other, for one course at a time.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::phrase;
-use spot_model::{BackupRun, HostName, Tier, Vmid};
+use spot_model::{HostName, Tier};
 use spot_policy::Policy;
 
 use super::claims::{self, MinOn, OnClaim};
-use super::hours::HostHours;
-use super::{WeekPeriod, cause, uncertain};
+use super::host::{Assumption, Ending, HostOutlook};
+use super::hours::{WeekPeriod, spans};
+use super::own_hours::{OwnHours, OwnReason, Wakes};
+use super::uncertain;
+use super::users::Need;
+use super::votes::{Course, Outlook};
+use crate::facts::input::own_times::without;
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
-use crate::plan::outlook::own_hours::{OwnHours, OwnReason, Wakes, without};
-use crate::plan::outlook::users::Need;
-use crate::plan::outlook::{Assumption, Ending, ForeseenStay, HostOutlook};
-use crate::plan::{Course, VoteOutlook};
-use crate::status::{HostView, Published, Status};
 
-/// A host is up this much before or after the time that the forecast shows for its wake.
+/// A host is up this much before or after the time that the timeline shows for its wake.
 const BOOT_VARIES_BY: Duration = Duration::from_mins(5);
 
-/// The forecast of when hosts are on within a range of time, from the policy, the votes and the
-/// present state of the hosts.
-pub struct Outlook<'p> {
-    policy: &'p Policy,
+pub(super) struct Layers<'a> {
+    policy: &'a Policy,
+    votes: &'a Outlook,
     times: Range<Timestamp>,
-    votes: VoteOutlook,
-    variants: Vec<Variant>,
 }
 
-/// One course of the coming days, with the times in which hosts are on for their votes.
+/// The hours of all hosts in one course.
+pub(super) struct CourseHours {
+    pub course: Course,
+    hosts: BTreeMap<HostName, HostTimes>,
+}
+
+#[derive(Clone, Default, PartialEq)]
+struct HostTimes {
+    periods: Vec<WeekPeriod>,
+    /// The times in which its guests may change, so that a backup becomes due.
+    uses: Vec<Range<Timestamp>>,
+}
+
+/// One course, with the times in which hosts are on for their votes.
 struct Variant {
     course: Course,
     voters: Vec<(HostName, Timestamp, Timestamp)>,
@@ -47,189 +54,102 @@ struct Subject<'a> {
     reasons: Vec<OwnReason<'a>>,
 }
 
-impl<'p> Outlook<'p> {
-    pub fn new(
-        policy: &'p Policy,
-        backups: &[BackupRun],
-        vote_outlook: &VoteOutlook,
-        from: Timestamp,
-        days: u32,
-    ) -> Outlook<'p> {
-        let times =
-            from..from.checked_add(Duration::from_hours(24) * days).unwrap_or(Timestamp::MAX);
-
-        let mut votes = vote_outlook.clone();
-        for (host, settings) in policy.hosts() {
-            let outlook =
-                votes.hosts.entry(host.clone()).or_insert_with(|| HostOutlook::by_policy(settings));
-            uncertain::add_from_policy(outlook, policy, host, backups, &times);
-        }
-
-        let courses = votes.courses();
-        let variants = votes
-            .periods_in(policy, &times, &courses)
-            .into_iter()
-            .zip(courses)
-            .map(|(voters, course)| Variant { course, voters })
-            .collect();
-        Outlook { policy, times, votes, variants }
+impl CourseHours {
+    pub fn periods(&self, host: &HostName) -> &[WeekPeriod] {
+        self.hosts.get(host).map_or(&[], |times| &times.periods)
     }
 
-    /// The outlook of the running service; `None` while it has no policy.
-    pub fn of(published: &'p Published, days: u32) -> Option<Outlook<'p>> {
-        let Published { policy, backups, status, .. } = published;
-        let mut vote_outlook = published.vote_outlook.clone();
-        for carrier in &status.night {
-            vote_outlook.keep_on(&carrier.host, carrier.sentence.clone());
-        }
+    pub fn uses(&self, host: &HostName) -> &[Range<Timestamp>] {
+        self.hosts.get(host).map_or(&[], |times| &times.uses)
+    }
+}
 
-        for host in &status.hosts {
-            let outlook = vote_outlook.hosts.entry(host.name.clone()).or_default();
-            uncertain::add_from_status(outlook, host, published);
-        }
+/// The periods of a host by its windows and its vote alone.
+pub(super) fn by_policy(
+    policy: &Policy,
+    votes: &Outlook,
+    host: &HostName,
+    times: &Range<Timestamp>,
+) -> Vec<WeekPeriod> {
+    let layers = Layers::new(policy, votes, times);
+    let outlook = policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
+    let mut windows = votes.own_reasons(policy, host, times);
+    windows.retain(|reason| reason.is_window());
+    let own = OwnHours::new(&outlook, &windows, Assumption::AS_PLANNED);
 
-        let policy = policy.as_deref()?;
-        let outlook = Outlook::new(policy, backups, &vote_outlook, status.at, days);
-        let moved = outlook.take_moving_bookings(&mut vote_outlook, status);
-        if moved.is_empty() {
-            return Some(outlook);
-        }
+    let voters = votes.periods(policy, times.start, times.end, Ending::Early);
+    let mut claims: Vec<_> = own.periods.iter().map(OnClaim::from).collect();
+    claims.extend(layers.vote_claims(host, &own, &voters));
+    layers.periods(host, &outlook, Assumption::AS_PLANNED, claims)
+}
 
-        for (host, booking) in moved {
-            vote_outlook.hosts.entry(host).or_default().stays.push(booking);
-        }
-        Some(Outlook::new(policy, backups, &vote_outlook, status.at, days))
+impl<'a> Layers<'a> {
+    pub fn new(policy: &'a Policy, votes: &'a Outlook, times: &Range<Timestamp>) -> Layers<'a> {
+        Layers { policy, votes, times: times.clone() }
     }
 
-    /// Removes the bookings that will move to another host, and returns each with that host.
-    fn take_moving_bookings(
-        &self,
-        vote_outlook: &mut VoteOutlook,
-        status: &Status,
-    ) -> Vec<(HostName, ForeseenStay)> {
-        let mut moved = Vec::new();
-        for (holder, outlook) in &mut vote_outlook.hosts {
-            for stay in std::mem::take(&mut outlook.stays) {
-                match self.next_holder(holder, &stay, status) {
-                    Some(host) => moved.push((host, stay)),
-                    None => outlook.stays.push(stay),
-                }
-            }
-        }
-        moved
-    }
-
-    /// The host that takes a booking over from `holder`, because it goes off with the booked guest
-    /// before the booking begins.
-    fn next_holder(
-        &self,
-        holder: &HostName,
-        booking: &ForeseenStay,
-        status: &Status,
-    ) -> Option<HostName> {
-        let guest = booking.guest_elsewhere.as_ref()?;
-        let hours_of = |name: &HostName| {
-            status.hosts.iter().find(|host| host.name == *name).map(|host| self.hours(host))
-        };
-
-        let goes_off = hours_of(&guest.host)?.power_off_after(status.at).earliest;
-        let migrates_first =
-            guest.runs && hours_of(holder)?.periods.iter().any(|period| period.from < goes_off);
-        (goes_off < booking.from.min(self.end()) && !migrates_first).then(|| guest.host.clone())
-    }
-
-    /// The host that will be on for the booking of a guest `from` that time; `None` if that booking
-    /// cannot move anyway.
-    pub fn host_of_booking(&self, vmid: Vmid, from: Timestamp) -> Option<&HostName> {
-        let is_meant = |stay: &ForeseenStay| {
-            stay.from == from
-                && stay.guest_elsewhere.as_ref().is_some_and(|guest| guest.vmid == vmid)
-        };
-        let (host, _) =
-            self.votes.hosts.iter().find(|(_, outlook)| outlook.stays.iter().any(is_meant))?;
-        Some(host)
-    }
-
-    /// Whether the guests of `host` will not let it go off.
-    pub(in crate::status) fn is_kept_on_by_guests(&self, host: &HostName) -> bool {
-        self.votes.kept_on_by_guests(host).is_some()
-    }
-
-    /// The time up to which it reaches.
-    pub fn end(&self) -> Timestamp {
-        self.times.end
-    }
-
-    /// The hours of a host by its windows and its vote alone.
-    pub fn by_policy(&self, host: &HostName) -> HostHours {
-        let outlook = self.policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
-        let mut windows = self.votes.own_reasons(self.policy, host, &self.times);
-        windows.retain(|reason| reason.is_window());
-        let own = OwnHours::new(&outlook, &windows, Assumption::AS_PLANNED);
-
-        let Range { start, end } = self.times;
-        let voters = self.votes.periods(self.policy, start, end, Ending::Early);
-        let mut claims: Vec<_> = own.periods.iter().map(OnClaim::from).collect();
-        claims.extend(self.vote_claims(host, &own, &voters));
-        let periods = self.periods(host, &outlook, Assumption::AS_PLANNED, claims);
-        HostHours { host: host.clone(), periods }
-    }
-
-    /// The hours of a host with its present pauses, leases and guests.
-    pub fn hours(&self, host: &HostView) -> HostHours {
-        self.hours_of(&host.name, Some(host))
-    }
-
-    /// The certain and the possible hours of a host whose present state is not known.
-    pub fn hours_without_status(&self, host: &HostName) -> HostHours {
-        self.hours_of(host, None)
-    }
-
-    fn hours_of(&self, host: &HostName, view: Option<&HostView>) -> HostHours {
-        let Some(subject) = self.subject(host) else {
-            return HostHours { host: host.clone(), periods: Vec::new() };
-        };
-
-        let courses: Vec<_> =
-            self.variants.iter().map(|variant| self.periods_in(variant, view, &subject)).collect();
-        let mut periods = claims::merged(&courses);
-        uncertain::add_min_on_after_votes(&mut periods, subject.outlook, self.end());
-        HostHours { host: host.clone(), periods }
-    }
-
-    fn subject<'a>(&'a self, host: &'a HostName) -> Option<Subject<'a>> {
-        let outlook = self.votes.hosts.get(host)?;
-        Some(Subject {
+    pub fn lay_out(&self, courses: &[Course]) -> Vec<CourseHours> {
+        let subject = |(host, outlook)| Subject {
             host,
             outlook,
             reasons: self.votes.own_reasons(self.policy, host, &self.times),
-        })
+        };
+        let subjects: Vec<_> = self.votes.hosts.iter().map(subject).collect();
+
+        let voters = self.votes.periods_in(self.policy, &self.times, courses);
+        let variants =
+            courses.iter().zip(voters).map(|(&course, voters)| Variant { course, voters });
+        variants.map(|variant| self.hours_in(&variant, &subjects)).collect()
     }
 
-    fn periods_in(
+    fn hours_in(&self, variant: &Variant, subjects: &[Subject<'_>]) -> CourseHours {
+        let course = variant.course;
+        let alone = |subject: &Subject<'_>| {
+            (subject.host.clone(), self.times_of(variant, subject, Vec::new()))
+        };
+        let direct = CourseHours { course, hosts: subjects.iter().map(alone).collect() };
+
+        // Each round follows the needs through one more link.
+        let servers: Vec<_> =
+            subjects.iter().filter(|subject| !subject.outlook.users.is_empty()).collect();
+        let mut all = CourseHours { course, hosts: direct.hosts.clone() };
+        for _ in &servers {
+            let mut is_settled = true;
+            for server in &servers {
+                let claims = self.claims_of_users(server, &direct, &all);
+                let times = self.times_of(variant, server, claims);
+                is_settled &= all.hosts.get(server.host) == Some(&times);
+                all.hosts.insert(server.host.clone(), times);
+            }
+            if is_settled {
+                break;
+            }
+        }
+        all
+    }
+
+    fn times_of(
         &self,
         variant: &Variant,
-        view: Option<&HostView>,
         subject: &Subject<'_>,
-    ) -> Vec<WeekPeriod> {
+        of_users: Vec<OnClaim>,
+    ) -> HostTimes {
         let &Subject { host, outlook, .. } = subject;
         let assumption = self.votes.assumption(variant.course, host);
         if outlook.never_returns_if(assumption) {
-            return Vec::new();
+            return HostTimes::default();
         }
 
-        let mut claims = self.claims_of_users(variant, outlook, assumption);
-        // A host that is in no policy stays as it is.
-        if let Some(view) = view
-            && view.tier.is_none()
-            && let Some(reason) = &view.main_reason
-        {
-            let times = self.times.clone();
-            claims.push(OnClaim::new(times, OnKind::LeftAlone, &reason.sentence, Wakes::Always));
-        }
+        let mut claims = self.direct_claims(variant, subject);
+        claims.extend(of_users);
+        let wanted: Vec<_> =
+            claims.iter().filter(|claim| claim.is_use).map(|claim| claim.times.clone()).collect();
+        let periods = self.periods(host, outlook, assumption, claims);
 
-        let claims = self.direct_claims(variant, subject).into_iter().chain(claims).collect();
-        self.periods(host, outlook, assumption, claims)
+        let on: Vec<_> = spans(&periods).map(|(from, until)| from..until).collect();
+        let off = without(self.times.clone(), &on);
+        let uses = wanted.into_iter().flat_map(|times| without(times, &off)).collect();
+        HostTimes { periods, uses }
     }
 
     fn periods(
@@ -322,7 +242,7 @@ impl<'p> Outlook<'p> {
         let mut claims = Vec::new();
         for &(_, from, until) in voters.iter().filter(|(voter, ..)| voter == host) {
             let times = from..until;
-            let vote = cause::vote().sentence;
+            let vote = phrase!(REASONS, "votes/any");
             if self.leaves_without_notice(host, times.end, own) {
                 // The successor is ready just before its window opens.
                 let until_relieved = times.start..times.end - Duration::from_secs(1);
@@ -333,9 +253,10 @@ impl<'p> Outlook<'p> {
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
             // A stand-in that still has a reason of its own goes off when that ends.
             let has_own_end = self.votes.is_stand_in(host)
-                && own
-                    .at(times.end - Duration::from_secs(1))
-                    .any(|period| period.wakes != Wakes::Never);
+                && own.at(times.end - Duration::from_secs(1)).any(|period| {
+                    period.wakes != Wakes::Never
+                        || (period.is_ahead && own.assumption.ending == Ending::Early)
+                });
             let is_present_turn = times.start <= self.times.start;
             let may_follow_use = is_present_turn && self.may_wait_for_use(host, times.end, own);
             if !has_own_end && !may_follow_use {
@@ -404,30 +325,32 @@ impl<'p> Outlook<'p> {
     }
 
     /// The times in which `server` is on because another host that needs its storage or one of its
-    /// guests is on.
+    /// guests is on. `direct` has the hours without such needs, and `all` those found so far.
     fn claims_of_users(
         &self,
-        variant: &Variant,
-        server: &HostOutlook,
-        assumption: Assumption,
+        server: &Subject<'_>,
+        direct: &CourseHours,
+        all: &CourseHours,
     ) -> Vec<OnClaim> {
+        let assumption = self.votes.assumption(all.course, server.host);
+        let server = server.outlook;
+
         let mut claims = Vec::new();
         for user in &server.users {
+            let host = &user.host;
             let need = match assumption.ending {
                 Ending::Early => user.certain,
-                Ending::Late => user.possible,
+                Ending::Late => Need::Always,
             };
-            let Some(subject) = self.subject(&user.host) else { continue };
-            let Subject { host, outlook, .. } = subject;
-            let of_user = self.votes.assumption(variant.course, host);
-            if need == Need::Nothing || outlook.never_returns_if(of_user) {
-                continue;
-            }
+            let periods = match need {
+                Need::Nothing => continue,
+                Need::ForItsGuests => direct.periods(host),
+                Need::Always => all.periods(host),
+            };
+            let Some(outlook) = self.votes.hosts.get(host) else { continue };
 
             let sentence = format!("{host} needs its storage or one of its guests");
-            let periods =
-                self.periods(host, outlook, of_user, self.direct_claims(variant, &subject));
-            for (from, until) in (HostHours { host: host.clone(), periods }).spans() {
+            for (from, until) in spans(periods) {
                 // A wake of the user is new demand, which takes priority over a plain `spot down`.
                 let is_present_run = outlook.is_on && from == self.times.start;
                 let pauses: Vec<_> = if is_present_run && user.is_overruled {

@@ -18,19 +18,19 @@ use spot_policy::Policy;
 
 use self::intervals::{Interval, times_on_for_vote};
 use self::wake_limits::WakeLimits;
+use super::host::{Assumption, Ending, HostOutlook};
+use super::own_hours::{OwnReason, own_reasons};
 use crate::facts::hosts::cost::{costs, saves_enough};
 use crate::facts::priority::pause::paused;
 use crate::ledger::{LeaveCause, OnKind};
 use crate::plan::context::PlanContext;
-use crate::plan::outlook::own_hours::{OwnReason, own_reasons, own_stays};
-use crate::plan::outlook::{Assumption, Ending, HostOutlook};
 use crate::plan::placement::pool::hysteresis::{local_day, starts_since};
 use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay, stays_indefinitely};
 use crate::plan::placement::pool::voters::candidates::{turns_are_safe, was_relieved_for_a_turn};
 use crate::reasons::votes::votes_of;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct VoteOutlook {
+pub struct Outlook {
     /// Every host that may sleep.
     pub(crate) hosts: BTreeMap<HostName, HostOutlook>,
     /// The voters that no other host can replace, such as those that `quorum.voters` names.
@@ -84,7 +84,7 @@ struct FutureVoter {
     limits: WakeLimits,
 }
 
-impl VoteOutlook {
+impl Outlook {
     /// Why the guests of `host` will not let it go off, if that is so.
     pub fn kept_on_by_guests(&self, host: &HostName) -> Option<&str> {
         let (kind, why) = self.hosts.get(host)?.obstacle.as_ref()?;
@@ -123,7 +123,7 @@ impl VoteOutlook {
         self.candidates.iter().filter(|voter| voter.is_voter_now).map(|voter| &voter.host)
     }
 
-    pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
+    pub fn new(ctx: &PlanContext<'_>) -> Outlook {
         let quorum = &ctx.quorum_hosts;
         let sleepers = ctx.policy.hosts().iter().filter(|(host, _)| !ctx.is_always_on(host));
         let (mut by_cost, mut named): (Vec<&HostName>, Vec<&HostName>) =
@@ -138,7 +138,7 @@ impl VoteOutlook {
 
         let today = local_day(ctx.policy, ctx.now);
         let ctx = &ctx.cached_only();
-        VoteOutlook {
+        Outlook {
             hosts: sleepers
                 .map(|(host, settings)| (host.clone(), HostOutlook::new(ctx, host, settings)))
                 .collect(),
@@ -165,7 +165,7 @@ impl VoteOutlook {
     }
 
     /// The outlook if every host could go off, except those that have the vote because they cannot.
-    pub(in crate::plan) fn without_obstacles(mut self) -> VoteOutlook {
+    pub(in crate::plan) fn without_obstacles(mut self) -> Outlook {
         for candidate in self.candidates.iter().filter(|candidate| !candidate.is_stuck) {
             self.hosts.entry(candidate.host.clone()).or_default().obstacle = None;
         }
@@ -173,18 +173,23 @@ impl VoteOutlook {
     }
 
     /// The outlook if these hosts never go off.
-    pub fn with_hosts_kept_on(mut self, hosts: &[&HostName]) -> VoteOutlook {
+    pub fn with_hosts_kept_on(mut self, hosts: &[&HostName]) -> Outlook {
         for host in hosts {
             self.keep_on(host, String::new());
         }
         self
     }
 
-    /// Ends the pauses of `host` that are in force, to show what difference they make.
-    pub fn end_pauses(&mut self, host: &HostName) {
-        if let Some(outlook) = self.hosts.get_mut(host) {
-            outlook.pauses.retain(|pause| self.now < pause.start);
-            outlook.pauses_against_demand.retain(|pause| self.now < pause.start);
+    /// Takes away the pauses of `host` that overlap these `times`, to show what difference they make.
+    pub fn remove_pauses(&mut self, host: &HostName, times: &Range<Timestamp>) {
+        let Some(outlook) = self.hosts.get_mut(host) else { return };
+        let is_other =
+            |pause: &Range<Timestamp>| times.end <= pause.start || pause.end <= times.start;
+
+        outlook.pauses.retain(is_other);
+        outlook.pauses_against_demand.retain(is_other);
+        if times.start <= self.now {
+            outlook.woken_for_backups_after = None;
         }
     }
 
@@ -243,15 +248,6 @@ impl VoteOutlook {
         let foresight = outlook.map(HostOutlook::foresight).unwrap_or_default();
         let end = times.end.checked_add(foresight).unwrap_or(Timestamp::MAX);
         own_reasons(policy, host, outlook, times.start..end).collect()
-    }
-
-    /// The reasons of `host`, other than windows, whose stated times include `at`.
-    pub(in crate::plan) fn stays_stated_at(
-        &self,
-        host: &HostName,
-        at: Timestamp,
-    ) -> impl Iterator<Item = OwnReason<'_>> {
-        own_stays(self.hosts.get(host)).filter(move |reason| reason.stated_times().contains(&at))
     }
 
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
@@ -400,7 +396,7 @@ fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::outlook::{ForeseenStay, Trust};
+    use crate::plan::timeline::{ForeseenStay, Trust};
 
     const POLICY: &str = "
 timezone: UTC
@@ -418,7 +414,7 @@ policies:
     }
 
     /// host2 costs 40, and is paused until this hour.
-    fn outlook(turns_allowed: bool, paused_until: Option<u64>, cost_of_host3: u64) -> VoteOutlook {
+    fn outlook(turns_allowed: bool, paused_until: Option<u64>, cost_of_host3: u64) -> Outlook {
         let candidate = |host: &str, cost| FutureVoter {
             host: host.into(),
             votes: 1,
@@ -434,7 +430,7 @@ policies:
         let pauses = paused_until.into_iter().map(|until| at(0)..at(until)).collect();
         let host2 = HostOutlook { pauses, ..HostOutlook::default() };
         let hosts = [("host2".into(), host2), ("host3".into(), HostOutlook::default())].into();
-        VoteOutlook {
+        Outlook {
             hosts,
             named: Vec::new(),
             now: at(0),
@@ -446,14 +442,14 @@ policies:
         }
     }
 
-    fn lease_host2(outlook: &mut VoteOutlook, from: u64, until: u64) {
+    fn lease_host2(outlook: &mut Outlook, from: u64, until: u64) {
         let open = ForeseenStay::open(at(from), OnKind::Person, String::new());
         let lease = ForeseenStay { earliest_end: at(until), trust: Trust::From(at(from)), ..open };
         outlook.hosts.entry("host2".into()).or_default().stays.push(lease);
     }
 
     /// The periods of the first 30 hours.
-    fn periods(outlook: &VoteOutlook) -> Vec<(String, i64, i64)> {
+    fn periods(outlook: &Outlook) -> Vec<(String, i64, i64)> {
         let hour = |time: Timestamp| time.duration_since(at(0)).as_hours();
         let periods =
             outlook.periods(&spot_policy::text::must_read(POLICY), at(0), at(30), Ending::Early);

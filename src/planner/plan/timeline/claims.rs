@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::WeekPeriod;
+use super::hours::WeekPeriod;
+use super::own_hours::{OwnPeriod, OwnReason, Wakes};
 use crate::ledger::OnKind;
-use crate::plan::outlook::own_hours::{OwnPeriod, OwnReason, Wakes};
 
 /// A time in which something keeps a host on.
 pub(super) struct OnClaim {
@@ -17,6 +17,8 @@ pub(super) struct OnClaim {
     pub sentence: String,
     pub wakes: Wakes,
     pub ends_with_backup: bool,
+    /// The guests may change in this time, so that a backup becomes due.
+    pub is_use: bool,
 }
 
 /// How long a host stays on after each wake.
@@ -51,13 +53,15 @@ impl From<&OwnPeriod<'_>> for OnClaim {
             sentence,
             wakes: period.wakes,
             ends_with_backup,
+            is_use: !period.is_ahead && period.reason.is_use(),
         }
     }
 }
 
 impl OnClaim {
     pub fn new(times: Range<Timestamp>, kind: OnKind, sentence: &str, wakes: Wakes) -> OnClaim {
-        OnClaim { times, kind, sentence: sentence.to_owned(), wakes, ends_with_backup: false }
+        let sentence = sentence.to_owned();
+        OnClaim { times, kind, sentence, wakes, ends_with_backup: false, is_use: kind.is_use() }
     }
 }
 
@@ -126,9 +130,9 @@ pub(super) fn periods(
 
 /// Merges the periods of several `courses` into one list. A time that only some of them cover is
 /// marked as `open`, which means uncertain. The first course that covers a time names it.
-pub(super) fn merged(courses: &[Vec<WeekPeriod>]) -> Vec<WeekPeriod> {
+pub(super) fn merged(courses: &[&[WeekPeriod]]) -> Vec<WeekPeriod> {
     let mut periods = Vec::new();
-    let edges = courses.iter().flatten().flat_map(|period| [period.from, period.until]);
+    let edges = courses.iter().copied().flatten().flat_map(|period| [period.from, period.until]);
     for Range { start: from, end: until } in between(edges) {
         let covering: Vec<_> = courses
             .iter()

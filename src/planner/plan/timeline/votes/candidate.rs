@@ -10,15 +10,15 @@ use spot_policy::Policy;
 use super::wake_limits::WakeLimits;
 use crate::facts::hosts::cost::weighted;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
-use crate::plan::outlook::own_hours::{OwnHours, OwnPeriod, Wakes};
-use crate::plan::outlook::settings::wakes_for_votes;
-use crate::plan::outlook::{Ending, HostOutlook, StaySource, Trust};
 use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN};
 use crate::plan::placement::pool::voters::candidates::SHORTEST_HANDOVER;
 use crate::plan::placement::pool::voters::cost::{
     Instruction, ReadyHost, Role, VoteCost, vote_cost,
 };
 use crate::plan::placement::pool::voters::search::{Precedence, VoteClaim};
+use crate::plan::timeline::own_hours::{OwnHours, OwnPeriod, Wakes};
+use crate::plan::timeline::settings::wakes_for_votes;
+use crate::plan::timeline::{Ending, HostOutlook, StaySource, Trust};
 
 /// The order in which hosts will get the vote.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

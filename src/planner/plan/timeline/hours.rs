@@ -1,11 +1,10 @@
-//! The forecast for one host, and the times of its switches that follow from it.
+//! The hours of one host, and the times of its switches that follow from it.
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
-use super::WeekPeriod;
 use crate::ledger::OnKind;
 
 /// When one host will be on.
@@ -16,13 +15,49 @@ pub struct HostHours {
     pub periods: Vec<WeekPeriod>,
 }
 
+/// A period in which a host is on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WeekPeriod {
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub kind: OnKind,
+    pub sentence: String,
+    /// The host may be on, but that depends on something whose end nobody knows, such as a guest in
+    /// use, a backup or a signal. `until` then only says how far the period is drawn.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub open: bool,
+    /// It belongs to a window that lasts until its backups have ended. This is known only in the
+    /// service's process.
+    #[serde(skip)]
+    pub ends_with_backup: bool,
+}
+
+impl WeekPeriod {
+    /// Appends this period to `periods`, or extends the last one if this continues it.
+    pub(crate) fn append_to(self, periods: &mut Vec<WeekPeriod>) {
+        if let Some(last) = periods.last_mut()
+            && last.until == self.from
+            && last.sentence == self.sentence
+            && last.open == self.open
+        {
+            last.until = self.until;
+        } else {
+            periods.push(self);
+        }
+    }
+}
+
+/// The beginning and the end of each time in which `periods` follow each other without a break.
+pub(super) fn spans(periods: &[WeekPeriod]) -> impl Iterator<Item = (Timestamp, Timestamp)> {
+    periods
+        .chunk_by(|period, next| period.until == next.from)
+        .map(|periods| (periods[0].from, periods[periods.len() - 1].until))
+}
+
 impl HostHours {
     /// The beginning and the end of each time in which it is on without a break.
     pub fn spans(&self) -> Vec<(Timestamp, Timestamp)> {
-        self.periods
-            .chunk_by(|period, next| period.until == next.from)
-            .map(|periods| (periods[0].from, periods[periods.len() - 1].until))
-            .collect()
+        spans(&self.periods).collect()
     }
 
     /// When the host is next off, but not before `earliest`, and when it is on again after that.
@@ -49,7 +84,7 @@ impl HostHours {
     pub fn wake_after(&self, off_at: Timestamp) -> Option<&WeekPeriod> {
         let (latest, _) = self.next_sleep(off_at);
         let only_delays_power_off = |period: &WeekPeriod| {
-            let wakes = matches!(period.kind, OnKind::Schedule | OnKind::Vote);
+            let wakes = matches!(period.kind, OnKind::Schedule | OnKind::Upkeep | OnKind::Vote);
             period.open && period.from < latest && !wakes
         };
         self.periods.iter().find(|period| off_at < period.from && !only_delays_power_off(period))
@@ -78,7 +113,7 @@ impl HostHours {
         self.periods.iter().filter(|period| from < period.until).max_by_key(|period| {
             let rank = match period.kind {
                 OnKind::Switching => 0,
-                OnKind::Schedule => 1,
+                OnKind::Schedule | OnKind::Upkeep => 1,
                 OnKind::Person | OnKind::InUse => 2,
                 OnKind::AlwaysOn
                 | OnKind::Guests

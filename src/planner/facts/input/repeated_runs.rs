@@ -1,0 +1,36 @@
+//! With "Repeat missed", PVE repeats a run that a host has slept through as soon as that host has
+//! booted, whether the servers of the job are on or not. So these are woken for that boot.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{BackupJob, HostName};
+use spot_policy::Policy;
+
+use crate::ledger::Ledger;
+
+/// PVE has started its guests and begun the repeated run this long after a boot.
+const BEGINS_WITHIN: Duration = Duration::from_mins(15);
+
+/// Whether `server` may be woken for a repeated run of `job`, as it may for a regular one.
+pub fn wakes(policy: &Policy, job: &BackupJob, server: &HostName) -> bool {
+    let is_woken = |storage: &String| {
+        policy.leaves_to_upkeep(server, storage) || policy.is_on_for_backups(server, storage)
+    };
+    job.enabled && job.repeats && job.storage.as_ref().is_some_and(is_woken)
+}
+
+/// Whether `host` has slept through the last run of `job`, and has not finished repeating it.
+pub fn is_pending(ledger: &Ledger, job: &BackupJob, host: &HostName, now: Timestamp) -> bool {
+    let Some(due) = ledger.backups.last_due.get(&job.id) else { return false };
+    let record = ledger.host(host);
+    if !record.off_times.periods(now).any(|off| off.contains(due)) {
+        return false;
+    }
+
+    let mut boots = record.off_times.ends().filter(|boot| due < boot);
+    let Some(boot) = boots.next() else { return true };
+    let begins_by = boot + BEGINS_WITHIN;
+    let mut running = ledger.backups.running.values();
+    now < begins_by || running.any(|backup| backup.host == *host && backup.started < begins_by)
+}
