@@ -117,7 +117,7 @@ fn a_preview_knows_a_guest_that_was_started_seconds_ago() {
 
 #[test]
 fn down_and_its_preview_name_the_backup_that_will_fail() {
-    for (length, previews, named) in [("2d", true, 1), ("2d", false, 1), ("2h", false, 0)] {
+    for (length, previews, named) in [("2d", true, 2), ("2d", false, 2), ("2h", false, 0)] {
         let down = format!("{{ at: 'Mon 09:05', down: backup, for: {length} }}");
         let replies = played(&down, previews).replies.take();
         let [CommandReply::Preview { sentences, .. } | CommandReply::Accepted { sentences, .. }] =
@@ -128,6 +128,10 @@ fn down_and_its_preview_name_the_backup_that_will_fail() {
         let mentions =
             sentences.iter().filter(|sentence| sentence.contains("backup job nightly")).count();
         assert_eq!(mentions, named, "{sentences:?}");
+
+        // The always-on host loses both runs, although the command does not name it.
+        let of_host1 = "the guests of host1 will miss 2 runs of the backup job nightly";
+        assert_eq!(sentences.iter().any(|sentence| sentence.contains(of_host1)), named > 0);
     }
 }
 

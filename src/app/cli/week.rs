@@ -45,6 +45,10 @@ pub fn show(console: &Console, week: &Week) -> String {
         };
         paragraph(&format!("{legend}. Lower-case letters are planned. A dot means off{blank}."));
     }
+    if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.kind == OnKind::Upkeep)
+    {
+        paragraph(&phrase!(WEEK, "backup_wakes"));
+    }
     if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.open) {
         paragraph(&format!("? {}.", super::agenda::MAYBE_ON_LEGEND));
     }

@@ -6,18 +6,22 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::list;
+use spot_messages::{BlockCode, list};
 use spot_model::{BackupJob, BackupStage, HostName, Vmid};
 
 use super::week::forecast_end;
-use crate::facts::Facts;
 use crate::facts::input::graph::Edge;
-use crate::facts::input::later_backups::with_later_runs;
+use crate::facts::input::later_backups::{RUNS_AT_MOST, with_later_runs};
+use crate::facts::{Blocked, Facts};
+use crate::ledger::SHORTEST_SLEEP;
 use crate::plan::{Plan, Timeline};
 use crate::reasons::schedule::time_off::is_not_ready;
 
 /// Backups that are due later than this after a time off are not affected by its end.
 pub(super) const BACKUPS_AFFECTED_WITHIN: Duration = Duration::from_hours(12);
+
+/// The hosts are followed from this long before a time off. What is due now is backed up by then.
+const SETTLES_WITHIN: Duration = Duration::from_hours(2 * 24);
 
 /// The hosts that one command keeps off, each with those times.
 pub type TimesOff<'a> = [(&'a HostName, Range<Timestamp>)];
@@ -41,16 +45,18 @@ pub fn lost_backups(facts: &Facts<'_>, plan: &Plan, off: &TimesOff<'_>) -> Vec<S
     let has_no_end = last_end == Timestamp::MAX;
     let end = if has_no_end { forecast_end(facts.now) } else { last_end + BACKUPS_AFFECTED_WITHIN };
 
+    let first_start = off.iter().map(|(_, times)| times.start).fold(end, Ord::min);
+    let from = facts.now.max(first_start - SETTLES_WITHIN);
+
     let mut unpaused = plan.reports.outlook.clone();
     for (host, times) in off {
-        unpaused.remove_pauses(host, times);
+        unpaused.remove_pauses(host, |pause| pause.start <= times.start && pause.end == times.end);
     }
-    let timeline =
-        |outlook| Timeline::as_planned(facts.policy, &facts.backups, outlook, facts.now..end);
+    let timeline = |outlook| Timeline::as_planned(facts.policy, &facts.backups, outlook, from..end);
     let (actual, usual) = (timeline(&plan.reports.outlook), timeline(&unpaused));
     let comparison = Comparison { facts, plan, off, actual, usual };
 
-    let runs = with_later_runs(facts.policy, &facts.backups, facts.now, end);
+    let runs = with_later_runs(facts.policy, &facts.backups, from, end);
     let mut sentences = Vec::new();
     for job in facts.ledger.backups.jobs.iter().filter(|job| job.enabled) {
         let due = runs.iter().filter(|run| run.job == job.id).filter_map(|run| match run.stage {
@@ -58,12 +64,15 @@ pub fn lost_backups(facts: &Facts<'_>, plan: &Plan, off: &TimesOff<'_>) -> Vec<S
             BackupStage::Running { .. } | BackupStage::Ended { .. } => None,
         });
 
-        for (lost, hosts) in comparison.hosts_by_lost_runs(job, &due.collect::<Vec<_>>()) {
+        let due: Vec<_> = due.collect();
+        let at_least = if due.len() < RUNS_AT_MOST { "" } else { "at least " };
+
+        for (lost, hosts) in comparison.hosts_by_lost_runs(job, &due) {
             let id = &job.id;
             let runs = match lost[..] {
                 [first, ..] if has_no_end => format!("the backup job {id} from {first:.0} on"),
                 [at] => format!("the backup job {id} at {at:.0}"),
-                _ => format!("{} runs of the backup job {id}", lost.len()),
+                _ => format!("{at_least}{} runs of the backup job {id}", lost.len()),
             };
             sentences.push(format!("the guests of {} will miss {runs}", list(hosts)));
         }
@@ -120,12 +129,33 @@ impl Comparison<'_> {
 
     /// Whether `host` is off `at` that time, or has not booted yet, because of the command.
     fn is_kept_off(&self, host: &HostName, at: Timestamp) -> bool {
-        self.off.iter().filter(|(off, _)| *off == host).any(|(_, times)| {
+        let covers = |times: &Range<Timestamp>| {
+            // A pause without a named end is over in time for the next backup.
+            let has_named_end =
+                self.facts.ledger.host(host).ends_of_times_off().any(|end| end == times.end);
             let last_moment = times.end - Duration::from_secs(1);
+
             times.start <= at
-                && (at < times.end || is_not_ready(self.facts, host, times.end, at))
+                && (at < times.end
+                    || (has_named_end && is_not_ready(self.facts, host, times.end, at)))
                 && !self.is_on(&self.actual, host, at.min(last_moment))
-        })
+        };
+        self.off.iter().any(|(off, times)| *off == host && covers(times))
+            && !self.waits_for(host, at)
+    }
+
+    /// Whether the power-off of `host` waits for a run that is due in a moment.
+    fn waits_for(&self, host: &HostName, at: Timestamp) -> bool {
+        let is_awaited = |block: &Blocked| {
+            block.code == BlockCode::ServesBackups && block.host.as_ref() == Some(host)
+        };
+        let outlook = self.plan.reports.outlook.hosts.get(host);
+        let has_guests = outlook
+            .is_some_and(|outlook| outlook.waits_for_backups.iter().any(|wait| wait.end == at));
+
+        self.facts.seen.is_member(host)
+            && at <= self.facts.now + SHORTEST_SLEEP
+            && (has_guests || self.plan.blocked.iter().any(is_awaited))
     }
 }
 
@@ -133,7 +163,7 @@ impl Comparison<'_> {
 pub(super) fn is_down_with_host(facts: &Facts<'_>, plan: &Plan, vmid: Vmid) -> bool {
     let Some(guest) = facts.guest(vmid) else { return false };
     // A guest that is stopped or pinned is not migrated.
-    if guest.phase.is_stopped() || guest.pinned() {
+    if !guest.phase.may_be_up() || guest.pinned() {
         return true;
     }
     // Its rule prefers no other host, and lets the guest sleep with this one.

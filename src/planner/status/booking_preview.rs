@@ -218,7 +218,7 @@ impl Preview<'_> {
     fn replacements(&self) -> Vec<String> {
         let Preview { plan, host, from, until, .. } = *self;
         let mut unbooked = plan.reports.outlook.clone();
-        unbooked.remove_pauses(host, &(from..until));
+        unbooked.remove_pauses(host, |pause| pause.start <= from && pause.end == until);
         let usual = self.voting_times(&unbooked);
 
         let mut sentences = Vec::new();

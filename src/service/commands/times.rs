@@ -166,7 +166,7 @@ impl<'a> CommandForecast<'a> {
         }
 
         let mut unpaused = self.after.clone();
-        unpaused.outlook.remove_pauses(host, &(self.now()..self.now() + Duration::from_nanos(1)));
+        unpaused.outlook.remove_pauses(host, |pause| pause.start <= self.now());
         hours_of(&unpaused, host)
             .is_some_and(|usual| usual.spans() != self.timeline.hours(host).spans())
     }

@@ -24,6 +24,8 @@ policy:
 begins: Fri 18:00
 ends: Sun 05:00
 expect:
+  # The backup server stays off during the scrub, so nothing needs its NAS yet.
+  - { from: "Sun 00:00", until: "Sun 01:05", off: [filer] }
   - { at: "Sun 01:25", on: [host2] }
   - { at: "Sun 01:29", running: { 121: host2 } }
   - { from: "Sun 00:00", until: "Sun 05:00", at_most: { notices: 0 } }

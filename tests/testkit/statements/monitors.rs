@@ -247,7 +247,10 @@ fn of_guest(
             format!("says off on purpose, but its host: {host:?}")
         }
         _ if has_failed_to_resume => "is 200, but the guest has failed to resume".into(),
-        _ if cannot_start && host == Health::Fine => "is 200, but the guest cannot start".into(),
+        // A start that a backup has refused follows that backup.
+        _ if cannot_start && host == Health::Fine && real.lock.is_none() => {
+            "is 200, but the guest cannot start".into()
+        }
         _ => return None,
     };
     Some(format!("/ok/{vmid} {what}"))

@@ -9,8 +9,8 @@ use spot_model::calendar_event::CalendarEvent;
 use spot_model::{BackupRun, BackupStage};
 use spot_policy::Policy;
 
-/// Enough for a nightly job in the longest agenda.
-const RUNS_AT_MOST: usize = 400;
+/// Enough for a nightly job in the longest agenda or holiday.
+pub const RUNS_AT_MOST: usize = 400;
 
 /// The runs after this one that begin between `from` and `end`.
 pub fn later_runs(

@@ -1,5 +1,5 @@
 //! When the policy and the commands have a host on. This is the first layer of the timeline, as far
-//! as it follows from the journal alone, and all that a decision reads of later times.
+//! as it follows from the journal alone. The decisions that look ahead read it.
 
 use std::ops::Range;
 

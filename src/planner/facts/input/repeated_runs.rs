@@ -20,16 +20,22 @@ pub fn wakes(policy: &Policy, job: &BackupJob, server: &HostName) -> bool {
     job.enabled && job.repeats && job.storage.as_ref().is_some_and(is_woken)
 }
 
-/// Whether `host` has slept through the last run of `job`, and has not finished repeating it.
-pub fn is_pending(ledger: &Ledger, job: &BackupJob, host: &HostName, now: Timestamp) -> bool {
-    let Some(due) = ledger.backups.last_due.get(&job.id) else { return false };
+/// Whether `host` has slept through the last run of `job`, and is still off.
+pub fn is_pending(ledger: &Ledger, job: &BackupJob, host: &HostName) -> bool {
     let record = ledger.host(host);
-    if !record.off_times.periods(now).any(|off| off.contains(due)) {
-        return false;
-    }
+    let off_since = record.since.filter(|_| !record.member);
+    off_since.zip(ledger.backups.last_due.get(&job.id)).is_some_and(|(off, due)| off <= *due)
+}
 
-    let mut boots = record.off_times.ends().filter(|boot| due < boot);
-    let Some(boot) = boots.next() else { return true };
+/// Whether `host` has booted since the last run of `job`, and may still be repeating it.
+pub fn may_be_running(ledger: &Ledger, job: &BackupJob, host: &HostName, now: Timestamp) -> bool {
+    let record = ledger.host(host);
+    let due = ledger.backups.last_due.get(&job.id);
+    let Some(boot) = record.since.filter(|boot| record.member && due.is_some_and(|due| due < boot))
+    else {
+        return false;
+    };
+
     let begins_by = boot + BEGINS_WITHIN;
     let mut running = ledger.backups.running.values();
     now < begins_by || running.any(|backup| backup.host == *host && backup.started < begins_by)

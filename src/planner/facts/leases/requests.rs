@@ -26,6 +26,9 @@ use crate::ledger::{AttemptKind, Entry, Lease};
 /// blocks its move.
 const ARRIVES_WITHIN: Duration = Duration::from_mins(10);
 
+/// A host that is still on this long after its window has another reason.
+const JUST_CLOSED_FOR: Duration = Duration::from_mins(1);
+
 /// A request, with the host that holds it and the guest that it is for.
 #[derive(Clone, Copy)]
 struct GuestRequest<'a> {
@@ -199,12 +202,16 @@ impl<'a> GuestRequest<'a> {
         let GuestRequest { facts, lease, guest, .. } = self;
         let Some(settings) = facts.policy.host(&guest.host) else { return false };
         let sleep = shortest_sleep(facts.ledger.host(&guest.host), settings);
+        let is_scheduled =
+            |from| is_scheduled_within(facts.policy, facts.ledger, &guest.host, from..facts.now);
+        let window_has_closed =
+            is_scheduled(facts.now - JUST_CLOSED_FOR) && !is_scheduled(facts.now);
 
         (facts.now..facts.now + sleep).contains(&(lease.since - facts.lead(self.holder)))
             && active(facts, &guest.host).next().is_none()
             && !facts.ledger.voters.hosts.contains(&guest.host)
             && !facts.ledger.uses.postponed.contains_key(&guest.host)
-            && !is_scheduled_within(facts.policy, facts.ledger, &guest.host, facts.now..facts.now)
+            && (window_has_closed || facts.ledger.is_leaving(&guest.host))
     }
 
     /// Whether the guest can leave its host when the request begins.

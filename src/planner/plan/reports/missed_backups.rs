@@ -6,14 +6,16 @@
 //! guest that migrates before its host sleeps is backed up on its new host, unless the job is bound
 //! to one node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{list, phrase};
 use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
-use super::backup_hosts::{is_on_for, servers_of, sleeps_with_host, sleeps_with_storage};
+use super::backup_hosts::{
+    is_on_for, lost_with, servers_of, sleeps_with_host, sleeps_with_storage,
+};
 use super::backup_wakes::{BackupNeed, needs};
 use super::immobile_guests::for_guest;
 use super::quiet_hours::prevent_wake;
@@ -91,8 +93,9 @@ fn missed_on_host(
     let job = following.as_ref().unwrap_or(job);
     let Some(at) = job.next_run else { return drained.into_iter().collect() };
 
-    let mut missed: Vec<_> =
-        missed_while_kept_off(ctx, voters, host, job, at).or(drained).into_iter().collect();
+    let with_users = |block| name_other_hosts(ctx, voters, host, job, at, block);
+    let kept_off = missed_while_kept_off(ctx, voters, host, job, at).map(with_users);
+    let mut missed: Vec<_> = kept_off.or(drained).into_iter().collect();
     // A lost host has a warning of its own, and no policy would bring it back.
     if ctx.ledger.host(host).presence() == Presence::Lost {
         return missed;
@@ -109,9 +112,33 @@ fn missed_on_host(
     if !is_set_aside_and_off(ctx, host) {
         missed.extend(asleep);
     } else if asleep.is_some() && missed.is_empty() {
-        missed.extend(missed_while_set_aside(ctx, host, job, at));
+        missed.extend(missed_while_set_aside(ctx, host, job, at).map(with_users));
     }
     missed
+}
+
+/// Adds the other hosts whose guests would be backed up in this run if `host` were not kept off.
+fn name_other_hosts(
+    ctx: &PlanContext<'_>,
+    voters: &Outlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+    mut block: Blocked,
+) -> Blocked {
+    let mut users: BTreeSet<_> = lost_with(ctx, host, job)
+        .filter(|edge| edge.joins_hosts())
+        .map(|edge| &edge.from)
+        .collect();
+    users.retain(|user| {
+        ctx.guests_on(user).any(|guest| job.covers(user, guest.vmid, guest.pool.as_deref()))
+            && (voters.is_on_at(ctx.policy, user, at) || is_on_for(ctx, user, job, at))
+    });
+
+    if !users.is_empty() {
+        block.sentence += &format!(". The guests of {} will miss that run", list(users));
+    }
+    block
 }
 
 /// What the run of a job misses if `host` is off at that time.

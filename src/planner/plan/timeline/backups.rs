@@ -177,6 +177,15 @@ impl<'w> Walk<'w> {
                 self.is_on_at(host, at) || (wanted.contains(host) && state.can_be_woken(host))
             });
 
+            // A run without its server fails, and may get another wake.
+            let may_fail = |host: &HostName| {
+                let lacks = |server: &&HostName| {
+                    run.upkeep_for.get(*server).is_some_and(|users| users.contains(host))
+                };
+                self.assumption(host).ending == Ending::Late && off.iter().any(lacks)
+            };
+            let on: Vec<_> = on.into_iter().filter(|host| !may_fail(host)).collect();
+
             let job = run.job.as_str();
             self.wanted.extend(wanted.into_iter().map(|host| (at, host, job)));
             for host in on {

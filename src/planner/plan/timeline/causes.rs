@@ -40,20 +40,21 @@ impl Outlook {
         host: &HostName,
         times: Range<Timestamp>,
     ) -> bool {
-        let mut sources = own_stays(self.hosts.get(host))
-            .filter(|stay| {
+        let sources = || {
+            let stays = own_stays(self.hosts.get(host)).filter(|stay| {
                 let stated = stay.stated_times();
                 !stated.is_empty() && stated.start <= times.end && times.start < stated.end
-            })
-            .map(|stay| stay.source());
+            });
+            stays.map(|stay| stay.source())
+        };
         let has_vote_at = |at| self.voters_at(policy, at).contains(&host);
 
         causes.iter().any(|cause| match cause {
             Cause::Window => own_times::windows(policy, host, times.clone()).next().is_some(),
             Cause::Request => {
-                sources.any(|source| matches!(source, StaySource::Lease | StaySource::Booking))
+                sources().any(|source| matches!(source, StaySource::Lease | StaySource::Booking))
             }
-            Cause::AnyReason => sources.next().is_some(),
+            Cause::AnyReason => sources().next().is_some(),
             Cause::Vote => {
                 has_vote_at(times.end) || (!times.is_empty() && has_vote_at(times.start))
             }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_messages::{ReasonCode, phrase};
 use spot_model::request::Move;
 use spot_model::{BackupJob, HostName, Vmid};
@@ -47,6 +48,8 @@ pub const MAX_UNKNOWN_LENGTH: Duration = Duration::from_hours(6);
 /// A guest that has a spike, or has not been measured yet, delays a sleep by this much at most
 /// unless it turns out to be in use.
 pub const USE_KNOWN_WITHIN: Duration = WATCHES_FOR.saturating_add(SPIKES_DELAY_AT_MOST);
+/// A sleep that is due in these hours of the day meets none of PVE's timers.
+const HOURS_WITHOUT_UPKEEP: Range<i8> = 7..23;
 /// The migrations before a sleep are assumed to take this long at most.
 const ASSUMED_DRAIN: Duration = Duration::from_mins(10);
 /// The time by which a host is woken ahead of a window is shown only if it is longer than this.
@@ -522,7 +525,12 @@ impl ForeseenStay {
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let early_end = early_end::of_lease(ctx, host, reason).unwrap_or(Timestamp::MAX);
-            ForeseenStay { earliest_end: stay.earliest_end.min(early_end), ..stay }
+            let delay = unknown_upkeep(ctx, host, stay.latest_end);
+            ForeseenStay {
+                earliest_end: stay.earliest_end.min(early_end),
+                latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
+                ..stay
+            }
         } else if reason.source.properties().follows_measurement && reason.until.is_none() {
             ForeseenStay { latest_end: Timestamp::MAX, ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
@@ -606,6 +614,17 @@ pub(in crate::plan) fn awaited_guests<'a>(
     })
 }
 
+/// How long upkeep may delay a sleep that is due `at` that time, if the host has never told what is
+/// due. PVE's timers for it fire only at night.
+fn unknown_upkeep(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> Duration {
+    let has_upkeep = ctx.policy.host(host).is_some_and(|settings| settings.upkeep);
+    let is_unread = ctx.ledger.host(host).upkeep.health.zone.is_none();
+    let hour = at.to_zoned(ctx.policy.zone().cloned().unwrap_or(TimeZone::UTC)).hour();
+
+    let may_be_due = has_upkeep && is_unread && !HOURS_WITHOUT_UPKEEP.contains(&hour);
+    if may_be_due { MAX_UNKNOWN_LENGTH } else { Duration::ZERO }
+}
+
 fn up_to_date(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<String> {
     let jobs = ctx.ledger.backups.wakes.needs_of(host).into_iter().flat_map(BTreeMap::keys);
     jobs.filter(|job| !ctx.ledger.is_outdated_after_present_run(host, job, ctx.now))
@@ -621,7 +640,7 @@ fn repeated_jobs(ctx: &PlanContext<'_>, host: &HostName) -> Vec<RepeatedJob> {
             .filter(|edge| repeated_runs::wakes(ctx.policy, job, &edge.to))
             .map(|edge| edge.to.clone())
             .collect();
-        let is_pending = repeated_runs::is_pending(ctx.ledger, job, host, ctx.now);
+        let is_pending = repeated_runs::is_pending(ctx.ledger, job, host);
         (!servers.is_empty()).then(|| RepeatedJob { job: job.id.clone(), servers, is_pending })
     };
     ctx.ledger.backups.jobs.iter().filter(|job| job.repeats).filter_map(repeated).collect()

@@ -180,17 +180,14 @@ impl Outlook {
         self
     }
 
-    /// Takes away the pauses of `host` that overlap these `times`, to show what difference they make.
-    pub fn remove_pauses(&mut self, host: &HostName, times: &Range<Timestamp>) {
+    /// Takes away some pauses of `host`, to show what difference they make.
+    pub fn remove_pauses(&mut self, host: &HostName, is_meant: impl Fn(&Range<Timestamp>) -> bool) {
         let Some(outlook) = self.hosts.get_mut(host) else { return };
-        let is_other =
-            |pause: &Range<Timestamp>| times.end <= pause.start || pause.end <= times.start;
-
-        outlook.pauses.retain(is_other);
-        outlook.pauses_against_demand.retain(is_other);
-        if times.start <= self.now {
+        if outlook.pauses.iter().any(|pause| pause.start <= self.now && is_meant(pause)) {
             outlook.woken_for_backups_after = None;
         }
+        outlook.pauses.retain(|pause| !is_meant(pause));
+        outlook.pauses_against_demand.retain(|pause| !is_meant(pause));
     }
 
     /// Notes that guests keep `host` on for good, as the `sentence` says.

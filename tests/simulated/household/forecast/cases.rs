@@ -13,10 +13,11 @@ use super::quiet_home::{Record, check, readme_home, run, yaml};
 use crate::house::read_story;
 
 pub fn trials() -> Vec<Trial> {
-    let cases: [(&str, fn()); 10] = [
+    let cases: [(&str, fn()); 11] = [
         ("hold in the homes of single keys", homes_keep_their_hours),
         ("are certain in the README's home", only_backups_are_uncertain),
         ("keep the backups after a day off", backups_follow_a_day_off),
+        ("list a backup wake only after a use", backup_wakes_follow_the_hours_before_them),
         ("count on the quorum just after a start", a_needed_voter_is_not_said_to_stay_off),
         ("name the reason that sets the end", the_last_reason_is_named),
         ("name the reason that prevents an end", the_vote_is_named),
@@ -93,6 +94,22 @@ fn backups_follow_a_day_off() {
     let next = host2(&record).next_switch;
     let Some(NextSwitch::On { at, certain: true, .. }) = next else { panic!("{next:?}") };
     assert_eq!(shown(at), "Wed 03:00");
+}
+
+fn backup_wakes_follow_the_hours_before_them() {
+    for (command, expected) in [
+        ("freeze: host1", &["host2 Wed 03:00"][..]),
+        ("skip: host2", &[]),
+        ("up: host3, from: Tue 15:00, for: 1h", &["host2 Wed 03:00", "host3 Wed 03:00"]),
+    ] {
+        let events = format!("events: [{{ at: Tue 12:00, {command} }}]");
+        let agenda = agenda(&run(&home(&format!("{{ {events}, ends: Tue 12:05 }}"))));
+
+        let wakes = agenda.windows.iter().filter(|window| window.upkeep && !window.open);
+        let wakes: Vec<_> =
+            wakes.map(|wake| format!("{} {}", wake.host, shown(wake.opens))).collect();
+        assert_eq!(wakes, expected, "{command}");
+    }
 }
 
 fn a_needed_voter_is_not_said_to_stay_off() {

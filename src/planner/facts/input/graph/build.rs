@@ -302,11 +302,18 @@ impl<'a> Builder<'a> {
 
     /// What hosts need for their next boot, of all that the tasks of `job` need.
     fn edges_of_repeated_run(&self, job: &BackupJob, of_job: &[Edge]) -> Vec<Edge> {
+        let Builder { ledger, seen, .. } = *self;
+        // Once the host has booted, it is too late to wake a server.
+        let is_due = |Edge { from, to, .. }: &Edge| {
+            repeated_runs::is_pending(ledger, job, from)
+                || (ledger.host(to).member
+                    && repeated_runs::may_be_running(ledger, job, from, seen.at.civil))
+        };
         let is_repeated = |edge: &&Edge| {
             edge.is_certain
                 && edge.joins_hosts()
                 && repeated_runs::wakes(self.policy, job, &edge.to)
-                && repeated_runs::is_pending(self.ledger, job, &edge.from, self.seen.at.civil)
+                && is_due(edge)
         };
         let of_host = |edge: &Edge| Edge { user: User::Host, kind: Kind::Repeat, ..edge.clone() };
         of_job.iter().filter(is_repeated).map(of_host).collect()

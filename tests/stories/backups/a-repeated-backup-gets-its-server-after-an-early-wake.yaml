@@ -1,5 +1,4 @@
-# "Repeat missed" usually works here, but somebody wakes host2 while the backup server sleeps. The warning is about
-# host2, which needs the policy, and not about the server, which has one.
+# Somebody wakes host2 while the backup server sleeps. PVE repeats the missed run at once, so that server is woken first.
 home: pair
 machines: [{ name: archive, kind: pbs, state: off, mac: "a8:a1:59:00:00:08", boot_seconds: 60 }]
 storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by: archive }]
@@ -21,5 +20,5 @@ begins: Mon 22:00
 events: [{ at: "Tue 09:00", up: host2, for: 1h }]
 ends: Tue 09:45
 expect:
-  - { from: "Tue 09:00", warned: [backup_lost], of: [host2] }
+  - { from: "Tue 09:00", backed_up: [200] }
   - { warned: [goes_off], of: [host2] }
