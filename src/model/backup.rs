@@ -159,6 +159,8 @@ pub struct BackupRun {
     pub spares: BTreeSet<HostName>,
     /// The hosts that `upkeep` may wake for its job, each with the hosts whose backup needs it.
     pub upkeep_for: BTreeMap<HostName, BTreeSet<HostName>>,
+    /// The hosts that may sleep, and serve its storage.
+    pub target_hosts: Vec<HostName>,
 }
 
 impl BackupRun {
@@ -170,6 +172,7 @@ impl BackupRun {
             schedule: None,
             spares: BTreeSet::new(),
             upkeep_for: BTreeMap::new(),
+            target_hosts: Vec::new(),
         }
     }
 

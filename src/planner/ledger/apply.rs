@@ -286,8 +286,9 @@ impl Ledger {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
             Entry::BackupOver { upid, how, .. } => self.backups.ended(upid, how),
-            Entry::BackupNeedsChanged { host, jobs, guests } => {
+            Entry::BackupNeedsChanged { host, jobs, guests, targets } => {
                 self.backups.wakes.set_needs(host, jobs, guests);
+                self.backups.wakes.set_targets(host, targets);
             }
             Entry::UsedSinceBackup { host, wait } => self.backups.wakes.outdate_host(host, *wait),
 

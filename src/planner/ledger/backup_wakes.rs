@@ -21,6 +21,9 @@ pub struct BackupWakes {
     up_to_date: BTreeMap<HostName, BTreeSet<String>>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     covered: BTreeMap<HostName, CoveredGuests>,
+    /// The jobs that write to a storage of each host.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    targets: BTreeMap<HostName, BTreeSet<String>>,
     /// The last wait for a guest that has made a backup due, unless there was other use since.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     waits: BTreeMap<HostName, Timestamp>,
@@ -53,6 +56,15 @@ impl BackupWakes {
         self.covered.get(host)
     }
 
+    pub fn targets_on(&self, host: &HostName) -> BTreeSet<String> {
+        self.targets.get(host).cloned().unwrap_or_default()
+    }
+
+    /// The hosts that may sleep, and serve the storage to which `job` writes.
+    pub fn target_hosts(&self, job: &str) -> impl Iterator<Item = &HostName> {
+        self.targets.iter().filter(move |(_, jobs)| jobs.contains(job)).map(|(host, _)| host)
+    }
+
     pub fn last_wait(&self, host: &HostName) -> Option<Timestamp> {
         self.waits.get(host).copied()
     }
@@ -73,6 +85,11 @@ impl BackupWakes {
 
         self.needs.insert(host.clone(), jobs.clone());
         self.needs.retain(|_, jobs| !jobs.is_empty());
+    }
+
+    pub(super) fn set_targets(&mut self, host: &HostName, jobs: &BTreeSet<String>) {
+        self.targets.insert(host.clone(), jobs.clone());
+        self.targets.retain(|_, jobs| !jobs.is_empty());
     }
 
     pub(super) fn job_began(&mut self, host: &HostName, job: String) {

@@ -342,6 +342,7 @@ impl Backups {
                     .filter(|job| job.next_run == Some(slot.at))
                     .map(|job| job.schedule.clone()),
                 spares: spares(slot),
+                target_hosts: self.wakes.target_hosts(&slot.job).cloned().collect(),
                 upkeep_for: self
                     .wakes
                     .needed_by(&slot.job)

@@ -799,6 +799,9 @@ pub enum Entry {
         /// The guests of that host which each of these jobs covers.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         guests: super::backup_wakes::CoveredGuests,
+        /// The jobs that write to a storage of that host.
+        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+        targets: BTreeSet<String>,
     },
     /// The host is in use, so its guests may differ from their last backup.
     UsedSinceBackup {

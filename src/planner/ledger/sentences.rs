@@ -262,7 +262,9 @@ impl fmt::Display for Entry {
             Entry::BackupJobs { jobs } => backups::next_runs(jobs),
             Entry::BackupBegan { host, storages, .. } => backups::began(host, storages),
             Entry::BackupOver { host, how, .. } => backups::ended(host, how),
-            Entry::BackupNeedsChanged { host, jobs, .. } => backups::needs_changed(host, jobs),
+            Entry::BackupNeedsChanged { host, jobs, targets, .. } => {
+                backups::needs_changed(host, jobs, targets)
+            }
             Entry::UsedSinceBackup { host, .. } => {
                 format!("{host} has been in use since its last backup, so a new one is due")
             }

@@ -20,7 +20,7 @@ use super::reason::{GuestScope, Reason, ReasonSource, wake_blocks};
 use crate::facts::backups::backup_resume::jobs_of;
 use crate::facts::guests::start_at_boot::is_started_by_boot;
 use crate::facts::guests::state_storage::starts_at_boot;
-use crate::facts::input::graph::{Edge, User};
+use crate::facts::input::graph::{Edge, Kind, User};
 use crate::facts::input::storage_servers::{Server, Source};
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
@@ -123,8 +123,7 @@ impl UsingHost<'_> {
         let Some(guest) = edge.guest().and_then(|vmid| facts.guest(vmid)) else {
             let both_are_on = facts.seen.is_member(server) && is_on(facts, user);
             let is_needed = is_machine || (self.is_wanted && !both_are_on);
-            let text = || coded!(REASONS, "storage", user, storage);
-            return is_needed.then(|| Reason::new(source, text(), since));
+            return is_needed.then(|| Reason::new(source, need_of_host(edge), since));
         };
         if !edge.is_certain {
             let text = || coded!(REASONS, "storage/maybe", guest = guest.vmid, user, storage);
@@ -203,6 +202,16 @@ impl UsingHost<'_> {
     fn is_active(&self, storage: &str) -> bool {
         let mut listed = self.facts.seen.storages.iter();
         listed.any(|listed| listed.name == storage && listed.host == *self.host && listed.available)
+    }
+}
+
+/// Why a host itself needs the server of `edge`.
+pub(crate) fn need_of_host(edge: &Edge) -> (&'static str, String) {
+    let (user, storage) = (&edge.from, edge.storage_name());
+    if edge.kind == Kind::Repeat {
+        coded!(REASONS, "storage/repeat", user, storage)
+    } else {
+        coded!(REASONS, "storage", user, storage)
     }
 }
 

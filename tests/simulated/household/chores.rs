@@ -307,7 +307,7 @@ pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
     let asleep = house.next(house.skip_window(host).max(minutes(15)));
 
     // The command may have to wait for a guest that uses a storage of the host.
-    house.until(asleep.end - asleep.start, || !house.is_up(host)).await;
+    house.until(hours(2), || !house.is_up(host)).await;
     house.excuse(COMMAND_COMES_FIRST, Subject::Host(host), asleep.start..house.now());
     house.wait(asleep.end.saturating_sub(house.now())).await;
     Some(())

@@ -374,7 +374,7 @@ impl Judge<'_> {
         let is_skipped = periods_of(&self.diary.pauses, host).any(|pause| begins_soon(&pause))
             && self.diary.written_windows(host, 0..self.days).iter().any(begins_soon);
         let is_cut = self.diary.troubles.iter().any(|trouble| {
-            trouble.cause == Cause::Outage
+            matches!(trouble.cause, Cause::Outage | Cause::Unreachable | Cause::LeftOff)
                 && [Subject::Home, Subject::Host(host)].contains(&trouble.subject)
                 && begins_soon(&trouble.period)
         });

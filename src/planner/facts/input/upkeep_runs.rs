@@ -1,7 +1,7 @@
 //! Whether `upkeep` wakes a host for one run of a backup job that needs it. It does so only if some
 //! host will make a backup then, and has anything new to back up.
 //!
-//! [`Run::needs`] is the one rule. The plan applies it to the next run, and the timeline to all.
+//! [`Run::wakes`] is the one rule. The plan applies it to the next run, and the timeline to all.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -26,6 +26,15 @@ pub trait Run {
     /// Whether it is on for anything else.
     fn is_on(&self, host: &HostName) -> bool;
     fn is_kept_off(&self, host: &HostName) -> bool;
+    /// The hosts that serve the storage of the job.
+    fn target_hosts(&self) -> impl Iterator<Item = &HostName>;
+
+    /// Whether `host` is wanted for the run. That is pointless while its storage is kept off, and the
+    /// backup then stays due.
+    fn wakes(&self, host: &HostName) -> bool {
+        let is_missing = |server| server != host && self.is_kept_off(server) && !self.is_on(server);
+        self.needs(host) && !self.target_hosts().any(is_missing)
+    }
 
     /// Whether the run would be missed without `host`, for its own guests or as a server.
     fn needs(&self, host: &HostName) -> bool {
@@ -65,7 +74,7 @@ impl UpkeepRun<'_> {
         let rules = self.policy.upkeep_backups.iter().filter(|rule| {
             rule.for_backups.as_ref().map(|jobs| &jobs.storage) == self.job.storage.as_ref()
         });
-        let is_spared = |host: &&HostName| self.is_left_off(host) || !self.needs(host);
+        let is_spared = |host: &&HostName| self.is_left_off(host) || !self.wakes(host);
         rules.flat_map(|rule| &rule.hosts).filter(is_spared).cloned().collect()
     }
 
@@ -118,5 +127,9 @@ impl Run for UpkeepRun<'_> {
 
     fn is_kept_off(&self, host: &HostName) -> bool {
         self.is_held_off(host) || self.is_left_off(host)
+    }
+
+    fn target_hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.ledger.backups.wakes.target_hosts(&self.job.id)
     }
 }

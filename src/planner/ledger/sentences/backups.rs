@@ -72,10 +72,15 @@ pub(super) fn guest_restarted(guest: Vmid) -> String {
     )
 }
 
-pub(super) fn needs_changed(host: &HostName, jobs: &JobNeeds) -> String {
+pub(super) fn needs_changed(
+    host: &HostName,
+    jobs: &JobNeeds,
+    targets: &BTreeSet<String>,
+) -> String {
+    let jobs: BTreeSet<_> = jobs.keys().chain(targets).collect();
     if jobs.is_empty() {
         format!("{host} no longer needs a wake for any backup job")
     } else {
-        format!("these backup jobs need {host}: {}", spot_messages::list(jobs.keys()))
+        format!("these backup jobs need {host}: {}", spot_messages::list(jobs))
     }
 }

@@ -105,10 +105,10 @@ fn start_for_mounts(draft: &mut PlanDraft<'_>) -> Vec<(HostName, Reason)> {
 
         let edges = ctx.graph.edges_to(&Server::Guest(server.vmid));
         for mount in edges.filter(|edge| edge.user == User::Host) {
-            let (user, storage) = (&mount.from, mount.storage_name());
+            let user = &mount.from;
             let Some(since) = storage::wanted_since(ctx, user, ctx.reasons(user)) else { continue };
             if pause_against(ctx, host, Wish::demand(since)).is_none() {
-                let text = coded!(REASONS, "storage", user, storage);
+                let text = storage::need_of_host(mount);
                 reasons.push((host.clone(), Reason::new(ReasonSource::NeededGuest, text, since)));
                 servers.push(server.vmid);
             }

@@ -16,6 +16,7 @@ use crate::facts::input::graph::{Edge, Kind, User};
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
 use crate::ledger::backup_wakes::{CoveredGuests, JobNeeds};
+use crate::ledger::backups::Backups;
 use crate::plan::context::PlanContext;
 use crate::plan::timeline::Outlook;
 use crate::reasons::{Reason, ReasonSource};
@@ -146,8 +147,10 @@ pub fn changes(ctx: &PlanContext<'_>, voters: &Outlook, blocked: &[Blocked]) -> 
     let mut entries = Vec::new();
     for host in ctx.policy.hosts().keys() {
         let mut jobs = job_needs(ctx, voters, host);
+        let mut targets = targets_on(ctx, host);
         // No server is found while the storages cannot be read, as when a standalone host is off.
         if ctx.seen.storage_configs().is_none() {
+            targets.extend(known.targets_on(host));
             for (job, users) in known.needs_of(host).into_iter().flatten() {
                 jobs.entry(job.clone()).or_default().extend(users.iter().cloned());
             }
@@ -159,12 +162,23 @@ pub fn changes(ctx: &PlanContext<'_>, voters: &Outlook, blocked: &[Blocked]) -> 
         let guests = if is_on { known_guests.clone() } else { covered_guests(ctx, host, &jobs) };
 
         let has_other_needs = known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs);
-        if has_other_needs || guests != known_guests {
-            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs, guests });
+        if has_other_needs || guests != known_guests || targets != known.targets_on(host) {
+            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs, guests, targets });
         }
         entries.extend(use_since_backup(ctx, host, blocked));
     }
     entries
+}
+
+/// The jobs that write to a storage of `host`, of those for which `upkeep` wakes any host.
+fn targets_on(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<String> {
+    let Backups { jobs, wakes, .. } = &ctx.ledger.backups;
+    jobs.iter()
+        .filter(|job| {
+            wakes.needed_by(&job.id).next().is_some() && sleeps_with_storage(ctx, host, job)
+        })
+        .map(|job| job.id.clone())
+        .collect()
 }
 
 fn covered_guests(ctx: &PlanContext<'_>, host: &HostName, needs: &JobNeeds) -> CoveredGuests {
@@ -172,7 +186,13 @@ fn covered_guests(ctx: &PlanContext<'_>, host: &HostName, needs: &JobNeeds) -> C
         let guests = ctx.guests_on(host).filter(|guest| is_covered(job, *guest));
         (job.id.clone(), guests.map(|guest| guest.vmid).collect())
     };
-    ctx.ledger.backups.jobs.iter().filter(|job| needs.contains_key(&job.id)).map(covered).collect()
+
+    // A job that has lost its last guest there may get another one.
+    let known = ctx.ledger.backups.wakes.covered_on(host);
+    let is_followed = |job: &&BackupJob| {
+        needs.contains_key(&job.id) || known.is_some_and(|known| known.contains_key(&job.id))
+    };
+    ctx.ledger.backups.jobs.iter().filter(is_followed).map(covered).collect()
 }
 
 /// A guest that keeps its host on after a backup earns one more. If it did so each time, its own

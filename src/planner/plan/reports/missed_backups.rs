@@ -130,12 +130,15 @@ fn name_other_hosts(
         .filter(|edge| edge.joins_hosts())
         .map(|edge| &edge.from)
         .collect();
+    let has_guests = |on: &HostName| {
+        ctx.guests_on(on).any(|guest| job.covers(on, guest.vmid, guest.pool.as_deref()))
+    };
     users.retain(|user| {
-        ctx.guests_on(user).any(|guest| job.covers(user, guest.vmid, guest.pool.as_deref()))
-            && (voters.is_on_at(ctx.policy, user, at) || is_on_for(ctx, user, job, at))
+        has_guests(user) && (voters.is_on_at(ctx.policy, user, at) || is_on_for(ctx, user, job, at))
     });
 
     if !users.is_empty() {
+        users.extend(has_guests(host).then_some(host));
         block.sentence += &format!(". The guests of {} will miss that run", list(users));
     }
     block

@@ -172,9 +172,14 @@ impl<'w> Walk<'w> {
 
             let state = AtRun { walk: &self, run, at };
             let hosts = self.outlook.hosts.keys();
-            let wanted: Vec<_> = hosts.clone().filter(|host| state.needs(host)).collect();
+            let mut wanted: Vec<_> = hosts.clone().filter(|host| state.wakes(host)).collect();
             let (on, off): (Vec<_>, Vec<_>) = hosts.partition(|host| {
                 self.is_on_at(host, at) || (wanted.contains(host) && state.can_be_woken(host))
+            });
+
+            // A wake that a command skips is still listed, but none that quiet hours prevent.
+            wanted.retain(|host| {
+                on.contains(host) || state.is_kept_off_if(Assumption::AS_PLANNED, host)
             });
 
             // A run without its server fails, and may get another wake.
@@ -228,6 +233,12 @@ impl<'w> Walk<'w> {
 }
 
 impl AtRun<'_, '_> {
+    fn is_kept_off_if(&self, assumption: Assumption, host: &HostName) -> bool {
+        let Some(outlook) = self.walk.outlook.hosts.get(host) else { return true };
+        outlook.pauses_against_demand_if(assumption).any(|pause| pause.contains(&self.at))
+            || outlook.woken_for_backups_after.is_some_and(|after| self.at <= after)
+    }
+
     fn can_be_woken(&self, host: &HostName) -> bool {
         let outlook = &self.walk.outlook.hosts[host];
         !self.is_kept_off(host)
@@ -263,9 +274,10 @@ impl Run for AtRun<'_, '_> {
     }
 
     fn is_kept_off(&self, host: &HostName) -> bool {
-        let Some(outlook) = self.walk.outlook.hosts.get(host) else { return true };
-        let mut pauses = outlook.pauses_against_demand_if(self.walk.assumption(host));
-        pauses.any(|pause| pause.contains(&self.at))
-            || outlook.woken_for_backups_after.is_some_and(|after| self.at <= after)
+        self.is_kept_off_if(self.walk.assumption(host), host)
+    }
+
+    fn target_hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.run.target_hosts.iter()
     }
 }

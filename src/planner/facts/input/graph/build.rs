@@ -306,7 +306,7 @@ impl<'a> Builder<'a> {
         // Once the host has booted, it is too late to wake a server.
         let is_due = |Edge { from, to, .. }: &Edge| {
             repeated_runs::is_pending(ledger, job, from)
-                || (ledger.host(to).member
+                || ((ledger.host(to).member || ledger.waking(to).is_some())
                     && repeated_runs::may_be_running(ledger, job, from, seen.at.civil))
         };
         let is_repeated = |edge: &&Edge| {
