@@ -17,10 +17,9 @@ use spot_model::{GuestConfiguration, HostName, RunState};
 use super::active;
 use crate::facts::guests::obstacle::migration_method;
 use crate::facts::input::own_times::is_scheduled_within;
-use crate::facts::power_cycle::shortest_sleep;
 use crate::facts::priority::outage;
 use crate::facts::{Blocker, Facts, Guest};
-use crate::ledger::{AttemptKind, Entry, Lease};
+use crate::ledger::{AttemptKind, Entry, Lease, SHORTEST_SLEEP};
 
 /// A requested guest reaches a host within this time after that host is ready, unless something
 /// blocks its move.
@@ -201,7 +200,7 @@ impl<'a> GuestRequest<'a> {
     fn is_due_to_sleep_just_before(self) -> bool {
         let GuestRequest { facts, lease, guest, .. } = self;
         let Some(settings) = facts.policy.host(&guest.host) else { return false };
-        let sleep = shortest_sleep(facts.ledger.host(&guest.host), settings);
+        let sleep = settings.min_off.max(SHORTEST_SLEEP);
         let is_scheduled =
             |from| is_scheduled_within(facts.policy, facts.ledger, &guest.host, from..facts.now);
         let window_has_closed =
