@@ -86,7 +86,7 @@ fn the_readme_and_the_site_link_to_every_page() {
 
 #[test]
 fn the_example_policies_are_valid() {
-    for page in ["README.md", "docs/everyday.md", "docs/recipes.md"] {
+    for page in ["README.md", "docs/everyday.md", "docs/in-use.md", "docs/recipes.md"] {
         let text = fs::read_to_string(root().join(page)).expect("a page");
         let blocks: Vec<&str> =
             text.split("```").filter_map(|block| block.strip_prefix("yaml\n")).collect();

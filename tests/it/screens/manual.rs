@@ -6,7 +6,14 @@ use spot_testkit::root;
 
 use super::scene::Scene;
 
-const PAGES: [&str; 3] = ["README.md", "docs/getting-started.md", "docs/everyday.md"];
+/// Each page, with the screens that its transcripts come from.
+const PAGES: [(&str, &str); 5] = [
+    ("README.md", "manual"),
+    ("docs/getting-started.md", "manual"),
+    ("docs/everyday.md", "manual"),
+    ("docs/in-use.md", "late-film"),
+    ("docs/backups.md", "quiet-day"),
+];
 
 #[test]
 fn the_transcripts_of_the_manual_are_those_of_the_program() {
@@ -24,18 +31,16 @@ fn the_transcripts_of_the_manual_are_those_of_the_program() {
     scene.spot_at_terminal("down host3");
     scene.matches("manual");
 
-    let screens = fs::read_to_string(root().join("tests/screens/manual.txt")).expect("a snapshot");
-    for page in PAGES {
+    for (page, scene) in PAGES {
+        let snapshot = format!("tests/screens/{scene}.txt");
+        let screens = fs::read_to_string(root().join(&snapshot)).expect("a snapshot");
         let text = fs::read_to_string(root().join(page)).expect("a page");
         let transcripts: Vec<_> =
             text.split("```").filter_map(|block| block.strip_prefix("console\n")).collect();
 
         assert!(!transcripts.is_empty(), "{page} has no transcript");
         for transcript in transcripts {
-            assert!(
-                screens.contains(transcript),
-                "{page} differs from tests/screens/manual.txt:\n{transcript}"
-            );
+            assert!(screens.contains(transcript), "{page} differs from {snapshot}:\n{transcript}");
         }
     }
 }
