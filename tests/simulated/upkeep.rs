@@ -122,7 +122,7 @@ fn a_host_that_is_seldom_used_gets_its_scrubs_and_certificates() {
     assert_eq!(u64::from(tally.wakes), weeks + scrubs + renewals, "no wake is in vain");
     assert!(minutes <= weeks * 10 + scrubs * 150 + renewals * 330, "{figures}");
     assert_eq!(tally.promises_broken, Vec::<String>::new());
-    assert!(owner.announced.borrow().contains("2026-01-10T23:14:00Z upkeep (monthly ZFS scrub)"));
+    assert!(owner.announced.borrow().contains("2026-01-10T23:14:00Z ZFS scrub"));
 }
 
 #[test]
