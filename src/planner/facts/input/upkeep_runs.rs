@@ -83,8 +83,11 @@ impl UpkeepRun<'_> {
         self.ledger.host(host).manual_shutdown().is_some() && !self.is_used_before(host)
     }
 
+    /// A host that is off although it is wanted now may not come up. Its use counts once it has.
     fn is_used_before(self, host: &HostName) -> bool {
-        self.now <= self.at && is_on_within(self.policy, self.ledger, host, self.now..self.at)
+        let UpkeepRun { policy, ledger, now, at, .. } = self;
+        let is_on = |times| is_on_within(policy, ledger, host, times);
+        now <= at && is_on(now..at) && (ledger.host(host).member || !is_on(now..now))
     }
 
     fn is_held_off(self, host: &HostName) -> bool {

@@ -567,6 +567,7 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     at_night.status.hosts[0].state = StateCode::Lost;
     assert!(!page(&at_night).contains("on at 08:00"), "{}", page(&at_night));
 
+    published.outlook = published.outlook.with_hosts_kept_on(&[&"host2".into()]);
     let night =
         json!([{ "host": "host2", "guests": [201], "sentence": "it stays on", "remedy": "" }]);
     published.status.night = serde_json::from_value(night).expect("a host that stays on");
