@@ -5,6 +5,7 @@ mod api;
 mod backup_server;
 mod browser;
 mod calendar;
+mod causes;
 mod ceph;
 mod cli;
 mod commands;
