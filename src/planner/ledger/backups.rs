@@ -80,12 +80,20 @@ pub struct RunningBackup {
     pub storages: BTreeSet<String>,
 }
 
+/// Whether the time of a run has come, by the clock of `spot` or because PVE already announces the
+/// next run. PVE can be ahead: it has its own clock, and its answer comes a moment after `now`.
+fn has_fallen_due(
+    last_due: &BTreeMap<String, Timestamp>,
+    job: &str,
+    at: Timestamp,
+    now: Timestamp,
+) -> bool {
+    at <= now || last_due.get(job) == Some(&at)
+}
+
 impl BackupSlot {
-    /// Whether the time of this run has come, by the clock of `spot` or because PVE already
-    /// announces the next run. PVE can be ahead: it has its own clock, and its answer comes a
-    /// moment after `now`.
     fn has_fallen_due(&self, now: Timestamp, last_due: &BTreeMap<String, Timestamp>) -> bool {
-        self.at <= now || last_due.get(&self.job) == Some(&self.at)
+        has_fallen_due(last_due, &self.job, self.at, now)
     }
 
     /// Whether a backup that `started` on `host` may be this run.
@@ -240,7 +248,7 @@ impl Backups {
 
     /// Whether the run of `job` that is due `at` that time is no longer to come.
     pub fn has_fallen_due(&self, job: &str, at: Timestamp, now: Timestamp) -> bool {
-        at <= now || self.last_due.get(job) == Some(&at)
+        has_fallen_due(&self.last_due, job, at, now)
     }
 
     /// Whether `job` has backed up the guests of `host`, and that host has not been in use since.

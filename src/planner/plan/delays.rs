@@ -84,9 +84,10 @@ impl Planned<'_> {
             // PVE's timer may have fired before the renewal was due. It is then tried in the next
             // night.
             let may_be_repeated = window.opens <= self.now() && window.chore == Chore::Renewal;
-            let again = wake_for_next_renewal(self.policy, self.host, self.now());
+            let again =
+                may_be_repeated.then(|| wake_for_next_renewal(self.policy, self.host, self.now()));
 
-            for opens in [window.opens].into_iter().chain(again.filter(|_| may_be_repeated)) {
+            for opens in [window.opens].into_iter().chain(again.flatten()) {
                 stays.push(ForeseenStay {
                     source: StaySource::Demand,
                     // Its window includes the time for the boot.

@@ -29,6 +29,7 @@ mod hours;
 mod layers;
 pub(crate) mod own_hours;
 pub(crate) mod settings;
+mod stay;
 mod uncertain;
 mod users;
 mod votes;
@@ -43,12 +44,11 @@ use spot_policy::Policy;
 
 pub use self::backups::BackupWake;
 pub use self::causes::Cause;
-pub(super) use self::host::awaited_guests;
-pub use self::host::{
-    Assumption, Ending, ForeseenStay, HostOutlook, SHOWN_LEAD, StaySource, Trust, USE_KNOWN_WITHIN,
-};
+pub use self::host::{Assumption, HostOutlook, SHOWN_LEAD};
 pub use self::hours::{HostHours, PowerOffTime, WeekPeriod, time_words};
 use self::layers::Layers;
+pub(super) use self::stay::awaited_guests;
+pub use self::stay::{Ending, ForeseenStay, StaySource, Trust, USE_KNOWN_WITHIN};
 pub(crate) use self::uncertain::ASSUMED_BACKUP;
 use self::votes::Course;
 pub use self::votes::Outlook;

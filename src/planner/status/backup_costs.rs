@@ -162,13 +162,7 @@ impl Comparison<'_> {
 /// Whether a guest will not migrate away before its host sleeps.
 pub(super) fn is_down_with_host(facts: &Facts<'_>, plan: &Plan, vmid: Vmid) -> bool {
     let Some(guest) = facts.guest(vmid) else { return false };
-    // A guest that is stopped or pinned is not migrated.
-    if !guest.phase.may_be_up() || guest.pinned() {
-        return true;
-    }
-    // Its rule prefers no other host, and lets the guest sleep with this one.
-    let prefers_no_other_host = guest.preferred_hosts().iter().all(|host| *host == guest.host);
-    if prefers_no_other_host && guest.may_sleep_with_host() {
+    if guest.stays_with_host() || guest.pinned() {
         return true;
     }
     // The plan has a forecast for each guest that cannot migrate.

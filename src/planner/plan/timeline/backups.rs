@@ -9,9 +9,10 @@ use spot_messages::phrase;
 use spot_model::{BackupRun, BackupStage, HostName};
 use spot_policy::Policy;
 
-use super::host::{Assumption, Ending, ForeseenStay, HostOutlook};
+use super::host::{Assumption, HostOutlook};
 use super::hours::spans;
 use super::layers::CourseHours;
+use super::stay::{Ending, ForeseenStay};
 use super::uncertain::{ASSUMED_BACKUP, for_backup};
 use super::votes::Outlook;
 use crate::facts::input::later_backups::with_later_runs;

@@ -10,8 +10,8 @@ use jiff::Timestamp;
 use spot_model::{HostName, Tier};
 use spot_policy::Policy;
 
-use super::host::StaySource;
 use super::own_hours::own_stays;
+use super::stay::StaySource;
 use super::votes::Outlook;
 use crate::facts::input::own_times;
 

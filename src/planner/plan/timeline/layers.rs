@@ -10,9 +10,10 @@ use spot_model::{HostName, Tier};
 use spot_policy::Policy;
 
 use super::claims::{self, MinOn, OnClaim};
-use super::host::{Assumption, Ending, HostOutlook};
+use super::host::{Assumption, HostOutlook};
 use super::hours::{WeekPeriod, spans};
 use super::own_hours::{OwnHours, OwnReason, Wakes};
+use super::stay::Ending;
 use super::uncertain;
 use super::users::Need;
 use super::votes::{Course, Outlook};

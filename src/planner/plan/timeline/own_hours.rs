@@ -12,7 +12,8 @@ use spot_model::HostName;
 use spot_policy::Policy;
 use spot_policy::calendar::Opening;
 
-use super::host::{Assumption, Ending, ForeseenStay, HostOutlook, StaySource, Trust, shown_lead};
+use super::host::{Assumption, HostOutlook, shown_lead};
+use super::stay::{Ending, ForeseenStay, StaySource, Trust};
 use crate::facts::input::own_times::{self, without};
 use crate::ledger::OnKind;
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;

@@ -11,10 +11,11 @@ use spot_policy::calendar::Opening;
 use spot_policy::{BusyWhen, Policy, Rule, Serves, stretches};
 
 use super::claims::OnClaim;
-use super::host::{ForeseenStay, HostOutlook, StaySource, Trust};
+use super::host::HostOutlook;
 use super::hours::WeekPeriod;
 use super::own_hours::Wakes;
 use super::settings::{ScheduleTerms, WindowCertainty};
+use super::stay::{ForeseenStay, StaySource, Trust};
 use super::votes::Outlook;
 use crate::facts::input::later_backups::with_later_runs;
 use crate::facts::input::own_times::without;

@@ -18,8 +18,9 @@ use spot_policy::Policy;
 
 use self::intervals::{Interval, times_on_for_vote};
 use self::wake_limits::WakeLimits;
-use super::host::{Assumption, Ending, HostOutlook};
+use super::host::{Assumption, HostOutlook};
 use super::own_hours::{OwnReason, own_reasons};
+use super::stay::Ending;
 use crate::facts::hosts::cost::{costs, saves_enough};
 use crate::facts::priority::pause::paused;
 use crate::ledger::{LeaveCause, OnKind};

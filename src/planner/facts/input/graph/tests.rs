@@ -1,3 +1,5 @@
+//! Small graphs, and the table of the kinds in the manual.
+
 use std::time::Duration;
 
 use spot_model::{
