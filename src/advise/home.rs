@@ -16,7 +16,7 @@ use spot_planner::detect::complete_backup_jobs;
 use spot_planner::facts::GuestPhase;
 use spot_planner::facts::usage::thresholds::Thresholds;
 use spot_planner::ledger::Ledger;
-use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::placement::immobile_guests::for_guest;
 use spot_planner::plan::{ImmobileGuest, plan_without_journal};
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestRule, GuestTraits, Policy, STOP_TAG};

@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Observation, Tier, Vmid};
-use spot_planner::plan::reports::immobile_guests::migrates_to;
+use spot_planner::plan::placement::immobile_guests::migrates_to;
 use spot_planner::plan::{Outlook, plan_without_journal};
 use spot_policy::Policy;
 use spot_pve::SurveyedJob;

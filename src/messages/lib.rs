@@ -77,7 +77,7 @@ pub const TABLES: [(&str, &[Row]); 16] = [
 
 /// Whether a problem can have this code.
 pub fn is_problem_code(code: &str) -> bool {
-    BlockCode::KNOWN.contains(&code.into())
+    BlockCode::shown().any(|known| known.as_str() == code)
         || [BLOCKED, REFUSALS, MACHINES, QUORUM]
             .into_iter()
             .flatten()

@@ -11,6 +11,8 @@ use crate::BlockCode;
 pub const AT_ONCE: Duration = Duration::ZERO;
 /// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
 const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
+/// A command that is undone within this time causes no notification.
+pub const UNDONE_WITHIN: Duration = Duration::from_mins(1);
 /// A fault that needs the owner is sent when further turns have shown it too.
 const CONFIRMATION_DELAY: Duration = Duration::from_mins(1);
 /// The reboot of a standalone host or a QDevice looks like its loss, so it has this long to return.
@@ -137,6 +139,13 @@ impl BlockCode {
                 .with(&[BlocksAll, LoggedOnce]),
             SignalAsleep => remark(Service, MINOR_BLOCK_LASTS),
 
+            // News that is only sent.
+            CameBack | FoundOn => warning(Hosts, AT_ONCE).with(&[Event, OnlySent]),
+            GoesOff => warning(Hosts, AT_ONCE).with(&[Event, OnlySent, Forecast]),
+            LeaseEnded => warning(Hosts, UNDONE_WITHIN).with(&[Event, OnlySent]),
+            PolicyTaken => remark(Policies, AT_ONCE).with(&[Event, OnlySent]),
+            PowerCut => remark(Hosts, AT_ONCE).with(&[Event, OnlySent]),
+
             // Blocks that matter only if they last.
             Unproven => warning(Holds, WASTES_POWER_FOR).until(CardWorks).with(&[KeepsOn, Use]),
             BackupRunning | ServesBackups => MINOR.with(&[KeepsOn, AwaitsTask, ExcusesSleep]),
@@ -183,7 +192,8 @@ impl BlockCode {
             | PolicyRefused | PolicyUnreached | PoolHidden | ServiceCrashing | Trouble | Unseen => {
                 Subject::Cluster
             }
-            MqttLoginRefused | MqttUnreachable => Subject::Cluster,
+            MqttLoginRefused | MqttUnreachable | PolicyTaken | PowerCut => Subject::Cluster,
+            CameBack | FoundOn | GoesOff | LeaseEnded => Subject::HostOrGuest,
             BackupFailed | BackupHeldOff | BackupLost | BackupMissed | BackupSoon
             | ChannelFailing | Door | DoorAddressTaken | DoorAddressWrong | DoorInVain
             | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown
@@ -217,6 +227,15 @@ impl BlockCode {
 
     pub fn has(&self, flag: Flag) -> bool {
         self.definition().flags.contains(&flag)
+    }
+
+    /// The codes that the status can show, and that a policy can accept.
+    pub fn shown() -> impl Iterator<Item = &'static BlockCode> {
+        BlockCode::KNOWN.iter().filter(|code| !code.has(Flag::OnlySent))
+    }
+
+    pub fn is_event(&self) -> bool {
+        self.has(Flag::Event)
     }
 
     pub fn keeps_on(&self) -> bool {
@@ -395,6 +414,8 @@ pub enum Proof {
     HostBack,
     HostReady,
     HostOff,
+    /// Its host is off, or the guest that kept it on no longer would.
+    GuestMayLeave,
     WakeProven,
     CardWorks,
     VotesSuffice,
@@ -402,6 +423,12 @@ pub enum Proof {
     DoorListens,
     DrainEnded,
     QuietWeek,
+}
+
+impl Proof {
+    pub fn awaits_sleep(self) -> bool {
+        matches!(self, Proof::HostOff | Proof::GuestMayLeave)
+    }
 }
 
 /// A property of a block or problem on which a decision depends.
@@ -429,6 +456,8 @@ pub enum Flag {
     LoggedOnce,
     /// What was missed stays missed, so it is sent once and never declared over.
     Event,
+    /// The event appears in no status, only in a notification.
+    OnlySent,
     /// The event is still to come, so it is not sent once it is no longer expected.
     Forecast,
     /// It lies in the service, so it can end while the cluster cannot be observed.

@@ -18,6 +18,7 @@ mod guest_requests;
 mod guests;
 mod harm;
 mod hosts;
+pub mod inactive_storages;
 mod interruptions;
 mod links;
 mod namesakes;

@@ -31,7 +31,7 @@ pub mod storages;
 pub mod usage;
 pub mod windows;
 
-pub use blocked::{Blocked, Blocker, PlanResult};
+pub use blocked::{Blocked, Blocker, Nuance, PlanResult};
 pub use input::guest_phase::GuestPhase;
 pub use input::view::{Facts, Guest};
 

@@ -6,6 +6,7 @@
 //!
 //! **Does not know:** clocks, sockets, the gate's clauses, how requests are sent.
 
+mod backups;
 pub mod constraints;
 mod context;
 pub(crate) mod delays;
@@ -38,16 +39,17 @@ use jiff::Timestamp;
 pub use main_reason::MainReason;
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
+use placement::immobile_guests;
+pub use placement::immobile_guests::ImmobileGuest;
 use placement::pool::{self, Readings, voters};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 use placement::postponement::{self, SleepWatches};
 pub use recent_objections::RecentObjections;
 pub use reports::guest_use::{GuestUse, rate_in_words};
-pub use reports::immobile_guests::ImmobileGuest;
 pub use reports::missed_backups::{missed, moved_from_node};
 pub use reports::outcome::GuestOutcome;
 pub use reports::watchdog::{no_spare_vote_without, no_spare_vote_without_journal};
-use reports::{immobile_guests, outage, outcome, overdue};
+use reports::{outage, outcome, overdue};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Mac, Moment, Observation, ObservationPart, Question, RunState, Vmid};
@@ -61,7 +63,7 @@ use crate::facts::backups::backup_resume;
 use crate::facts::doors::door_address::DoorAddressView;
 use crate::facts::doors::knock::{KnockTarget, watched_macs};
 use crate::facts::input::storage_servers::StorageServers;
-use crate::facts::{Blocked, Blocker, Facts, PlanResult, blocked};
+use crate::facts::{Blocked, Blocker, Facts, Nuance, PlanResult, blocked};
 use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::{AnnouncedEnd, DesiredState, schedule, signal};
 
@@ -318,7 +320,7 @@ fn act_as_far_as_safe(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mu
         let ctx = &draft.context();
         report_and_look_ahead(ctx, plan, collected);
         let voters = &plan.reports.outlook;
-        let changes = reports::backup_wakes::changes(ctx, voters, &collected.blocked);
+        let changes = backups::wakes::changes(ctx, voters, &collected.blocked);
         collected.entries.extend(changes);
         drop_unwanted(ctx, collected, |_| true)
     };
@@ -600,7 +602,7 @@ fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
     }
     if let Some((at, what)) = &ctx.ledger.earlier_task {
         ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || {
-            blocked!("another_spot/earlier", what).part(&Blocked::BEFORE_START)
+            blocked!("another_spot/earlier", what).nuance(Nuance::BeforeStart)
         })?;
     }
 

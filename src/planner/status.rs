@@ -61,7 +61,7 @@ pub use local::{GuestNames, LocalClock, guest_names, whole_day};
 pub use next_switch::NextSwitch;
 pub use night::CarrierView;
 pub use plan_view::{MoveView, PlanView};
-pub use problems::{AlertKind, Problem, ProblemDetail, Severity};
+pub use problems::{AlertKind, Phase, Problem, ProblemDetail, ProblemKey, Severity};
 pub use savings::{OffPeriods, PeriodSavings, Price, Savings, Thousandths};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -78,7 +78,7 @@ pub use votes::{EvidenceCode, VoterView, VotesView};
 use votes::{evidence_weakness, evidence_word, votes};
 pub use why::WhyView;
 
-use crate::facts::Blocked;
+use crate::facts::{Blocked, Nuance};
 use crate::ledger::Ledger;
 use crate::plan::{Outlook, Plan, Timeline};
 use crate::reasons::ReasonText;
@@ -135,6 +135,9 @@ pub struct Status {
     /// Problems that were seen to be over in the last two minutes; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solved: Vec<Problem>,
+    /// All problems and events that the service follows, for its notifications.
+    #[serde(skip)]
+    pub tracked: Vec<(Problem, Phase)>,
     pub holds: Vec<BlockView>,
     /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
     pub forecasts: Vec<ImmobileGuestView>,
@@ -233,6 +236,8 @@ pub struct BlockView {
     /// Its door or backup job. It is known only in the service's process.
     #[serde(skip)]
     pub part: Option<String>,
+    #[serde(skip)]
+    pub nuance: Option<Nuance>,
     pub sentence: String,
     pub remedy: Text,
     pub until: Option<Timestamp>,
@@ -326,6 +331,7 @@ impl Status {
             coming_sleeps: plan.carried_over.coming_sleeps.clone(),
             problems: Vec::new(),
             solved: Vec::new(),
+            tracked: Vec::new(),
             holds: plan.blocked.iter().map(|block| inputs.block(block)).collect(),
             forecasts: plan.reports.forecasts.iter().map(ImmobileGuestView::from).collect(),
             night: plan
@@ -384,6 +390,7 @@ impl From<&Blocked> for BlockView {
             host: blocked.host.clone(),
             guest: blocked.guest,
             part: blocked.part.as_deref().map(str::to_owned),
+            nuance: blocked.nuance,
             sentence: blocked.sentence.clone(),
             remedy: blocked.remedy.clone(),
             until: blocked.until,

@@ -33,7 +33,7 @@ use receipts::Receipts;
 use serde::{Deserialize, Serialize};
 use spot_planner::status::{GuestNames, LocalClock, Published, Status, escaped};
 use spot_service::TaskFaults;
-pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
+pub use spot_service::alerts::{AlertKind, KINDS, SEVERITIES, Severity};
 use spot_service::outbox::SentProblems;
 pub use spot_service::outbox::{NoticeContent, Outbox, QuietHours};
 use tokio::sync::{mpsc, watch};

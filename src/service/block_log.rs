@@ -27,6 +27,7 @@ pub(super) fn as_block(refusal: &Refusal) -> Blocked {
         host,
         guest,
         part: None,
+        nuance: None,
         until: refusal.until,
         sentence: refusal.sentence.clone(),
         remedy: refusal.remedy.clone(),
@@ -95,7 +96,7 @@ fn refusal_awaiting_answers(
 
     let BlockKey { code, host, guest } = key.clone();
     let sentence = record.sentence.clone();
-    Some(Blocked { code, host, guest, part: None, until, sentence, remedy })
+    Some(Blocked { code, host, guest, part: None, nuance: None, until, sentence, remedy })
 }
 
 /// Whether the safety check waits for answers about the same request.

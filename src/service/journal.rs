@@ -16,10 +16,9 @@ mod error;
 mod history;
 mod lock;
 mod migrations;
-mod problems;
 mod replay;
 mod schema;
-mod timers;
+mod state_rows;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -29,6 +28,7 @@ pub use history::{ENTRIES_AT_MOST, HistoryFilter};
 use jiff::Timestamp;
 pub use lock::lock_conflict;
 use lock::{Lock, had_a_journal, lock};
+pub(crate) use migrations::upgraded_receipts;
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
@@ -37,6 +37,7 @@ use spot_model::operation::{Operation, OperationEvent};
 use spot_model::{HostName, Moment, Vmid};
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Ledger};
+pub use state_rows::StateRow;
 
 /// A table with one row, which says when a service was last running. The entries cannot tell that,
 /// because a power cut that takes `spot` down leaves none.
@@ -248,9 +249,8 @@ impl Journal {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
 
-        for table in [ALIVE_TABLE, timers::TABLE, problems::TABLE] {
-            self.connection.execute_batch(table).map_err(|fault| self.fault(fault))?;
-        }
+        self.connection.execute_batch(ALIVE_TABLE).map_err(|fault| self.fault(fault))?;
+        self.create_state_rows()?;
 
         let heartbeat = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
         let heartbeat = (heartbeat > 0).then(|| from_nanoseconds(heartbeat));

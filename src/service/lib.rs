@@ -46,6 +46,7 @@ mod senders;
 mod signals;
 mod sleep_forecasts;
 mod spans;
+mod storage_watch;
 mod task_faults;
 mod timekeeping;
 mod turn;
@@ -181,6 +182,7 @@ pub struct Service<S: Backend> {
     task_faults: TaskFaults,
     no_channel: bool,
     problems: problems::ProblemList,
+    storage_watch: storage_watch::StorageWatch,
     /// Whether the start of this service has been journaled.
     started: bool,
     trouble: Option<ServiceTrouble>,
@@ -210,6 +212,8 @@ impl<S: Backend> Service<S> {
             store.last_alive(),
             backend.now().civil,
         );
+
+        let storage_watch = storage_watch::StorageWatch::resumed(store.journal());
 
         Service {
             backend,
@@ -245,6 +249,7 @@ impl<S: Backend> Service<S> {
             task_faults: TaskFaults::default(),
             no_channel: false,
             problems,
+            storage_watch,
             silent_jobs: BTreeSet::new(),
             started: false,
             trouble: None,
@@ -390,6 +395,7 @@ impl<S: Backend> Service<S> {
         let Published { status, stopped, .. } = &mut published;
         status.energy = self.energy.view(ledger, self.settings.price.as_ref());
         status.no_channel = self.no_channel;
+        self.watch_storages(&seen);
         self.list_problems(status, &plan, &seen, stopped);
 
         let entries = self.store.take_new_entries();
@@ -414,6 +420,7 @@ impl<S: Backend> Service<S> {
             self.sleep_forecasts.forget_delays();
         }
         self.sleep_forecasts.add_to(&mut published);
+        self.problems.update_events(&mut published.status, published.policy.as_deref());
 
         let published = Arc::new(published);
         self.log_and_broadcast(&entries);

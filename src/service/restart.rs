@@ -26,7 +26,7 @@ use spot_policy::Policy;
 use super::Service;
 use super::signals::SignalHistory;
 use super::timekeeping::ClockRecord;
-use crate::journal::{JournalError, JournalStore};
+use crate::journal::{JournalError, JournalStore, StateRow};
 
 /// A signal that worked when a service ended was last read about this long before.
 const SIGNAL_READ_WITHIN: Duration = Duration::from_mins(1);
@@ -83,7 +83,7 @@ impl SignalSources {
 
 /// What the previous service knew about the system clock.
 pub(super) fn saved_clock(store: &JournalStore) -> ClockRecord {
-    let json = store.saved_timers().ok().flatten().unwrap_or_default();
+    let json = store.journal().state_json(StateRow::Timers).ok().flatten().unwrap_or_default();
     serde_json::from_str::<Timers>(&json).unwrap_or_default().clock
 }
 
@@ -118,7 +118,7 @@ impl<S: Backend> Service<S> {
     /// Takes over the timers of the previous service, once there is a policy to judge them by.
     pub(super) fn resume_timers(&mut self) -> Result<(), JournalError> {
         let (None, Some(in_force)) = (&self.restart.saved, &self.policy) else { return Ok(()) };
-        let json = self.store.saved_timers()?;
+        let json = self.store.journal().state_json(StateRow::Timers)?;
         // Timers that cannot be read are dropped. Hosts then only stay on longer.
         let saved: Timers =
             json.and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default();
@@ -214,8 +214,7 @@ impl<S: Backend> Service<S> {
         };
 
         if timers != *saved {
-            let json = serde_json::to_string(&timers).expect("timers are always JSON");
-            self.store.save_timers(&json)?;
+            self.store.save_state(StateRow::Timers, &timers)?;
             self.restart.saved = Some(timers);
         }
         Ok(())

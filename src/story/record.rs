@@ -13,7 +13,7 @@ use spot_backend::{Call, Clock};
 use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
 use spot_planner::status::{EntryView, Status};
-use spot_service::alerts::{Alert, AlertKey, Severity};
+use spot_planner::status::{Problem, ProblemKey, Severity};
 use spot_service::journal::{JournalStore, StoredEntry};
 use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, Submission, entry_view};
@@ -57,9 +57,9 @@ pub struct Recording {
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
     pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
     /// The alerts in those notices.
-    pub warnings: Vec<(Duration, Alert)>,
+    pub warnings: Vec<(Duration, Problem)>,
     /// The warnings that were declared over.
-    pub(super) ended: Vec<(Duration, AlertKey)>,
+    pub(super) ended: Vec<(Duration, ProblemKey)>,
 }
 
 /// Plays the story once.
@@ -151,8 +151,8 @@ struct RecordingHooks<K> {
     requests: RefCell<Vec<(Duration, Request)>>,
     shown: RefCell<Vec<(Duration, CodesBySubject)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
-    warnings: RefCell<Vec<(Duration, Alert)>>,
-    ended: RefCell<Vec<(Duration, AlertKey)>>,
+    warnings: RefCell<Vec<(Duration, Problem)>>,
+    ended: RefCell<Vec<(Duration, ProblemKey)>>,
     /// When the current turn began.
     now: Cell<Duration>,
 }
@@ -268,9 +268,13 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             let about = notice
                 .alerts
                 .iter()
-                .flat_map(|alert| [&alert.key.host, &alert.key.guest])
+                .flat_map(|alert| {
+                    [
+                        alert.host.as_ref().map(ToString::to_string),
+                        alert.guest.map(|guest| guest.to_string()),
+                    ]
+                })
                 .flatten()
-                .cloned()
                 .collect();
             self.notices.borrow_mut().push((turn.at, about));
             self.warnings

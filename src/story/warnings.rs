@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use spot_messages::BlockCode;
+use spot_planner::status::{Problem, ProblemKey};
 use spot_service::PolicyUpdate;
-use spot_service::alerts::{Alert, AlertKey, AlertTopic};
 use spot_sim::Event;
 
 use super::expect::{CountedEvent, Expectation, Subject};
@@ -22,7 +23,7 @@ pub(super) fn missing(expectation: &Expectation, recording: &Recording) -> Vec<S
                 .iter()
                 .filter(|(at, _)| expectation.period().contains(at))
                 .map(|(_, alert)| alert)
-                .filter(|alert| alert.key.topic.code() == code)
+                .filter(|alert| alert.code.as_str() == code)
         };
         if sent().next().is_none() {
             missing.push(format!("no warning {code} was sent"));
@@ -32,11 +33,11 @@ pub(super) fn missing(expectation: &Expectation, recording: &Recording) -> Vec<S
         let untold = expectation
             .of
             .iter()
-            .filter(|subject| !sent().any(|alert| is_about(&alert.key, subject)));
+            .filter(|subject| !sent().any(|alert| is_about(&alert.key(), subject)));
         missing.extend(untold.map(|subject| format!("no warning {code} was about {subject}")));
     }
 
-    let counts = |at: &Duration, key: &AlertKey, subject: &Subject| {
+    let counts = |at: &Duration, key: &ProblemKey, subject: &Subject| {
         expectation.period().contains(at) && is_about(key, subject)
     };
     for subject in &expectation.warned_of {
@@ -44,10 +45,8 @@ pub(super) fn missing(expectation: &Expectation, recording: &Recording) -> Vec<S
         let was_warned = recording
             .warnings
             .iter()
-            .filter(|(_, alert)| {
-                !matches!(alert.key.topic, AlertTopic::FoundOn | AlertTopic::Sleeps)
-            })
-            .any(|(at, alert)| counts(at, &alert.key, subject));
+            .filter(|(_, alert)| !matches!(alert.code, BlockCode::FoundOn | BlockCode::GoesOff))
+            .any(|(at, alert)| counts(at, &alert.key(), subject));
         if !was_warned {
             missing.push(format!("no warning about {subject} was sent"));
         }
@@ -59,7 +58,7 @@ pub(super) fn missing(expectation: &Expectation, recording: &Recording) -> Vec<S
         missing.push(format!("no warning about {subject} was declared over"));
     }
     for (_, key) in expectation.not_over.iter().filter_map(ended) {
-        missing.push(format!("the warning {} was declared over", key.topic.code()));
+        missing.push(format!("the warning {} was declared over", key.code.as_str()));
     }
     missing
 }
@@ -74,13 +73,16 @@ pub fn unexpected_warnings(story: &Story, recording: &Recording) -> Vec<String> 
     let mut unexpected = BTreeMap::new();
     for (at, alert) in &recording.warnings {
         let expected = story.expects.iter().any(|expectation| allows(expectation, *at, alert));
-        if expected || alert.key.topic == AlertTopic::FoundOn {
+        if expected || alert.code == BlockCode::FoundOn {
             continue;
         }
 
-        let subject = alert.key.guest.as_ref().or(alert.key.host.as_ref());
+        let subject = alert
+            .guest
+            .map(|guest| guest.to_string())
+            .or(alert.host.as_ref().map(ToString::to_string));
         let of = subject.map_or(String::new(), |subject| format!(", of: [{subject}]"));
-        let line = format!("  - {{ warned: [{}]{of} }}", alert.key.topic.code());
+        let line = format!("  - {{ warned: [{}]{of} }}", alert.code.as_str());
         let message = format!(
             "{}: this story injects no fault, but spot warned: {}\nIf that is a false alarm, fix \
              spot. If the warning is right, add this line under `expect:`\n{line}",
@@ -96,7 +98,7 @@ pub fn unexpected_warnings(story: &Story, recording: &Recording) -> Vec<String> 
 pub fn unreported_backup_failure(story: &Story, recording: &Recording) -> Option<String> {
     let failed = recording.tally.backup_errors;
     let was_warned =
-        recording.warnings.iter().any(|(_, alert)| alert.key.topic.code().starts_with("backup_"));
+        recording.warnings.iter().any(|(_, alert)| alert.code.as_str().starts_with("backup_"));
     (failed > 0 && !was_warned && !injects_faults(story))
         .then(|| format!("{failed} backups have failed, and spot sent no warning about a backup"))
 }
@@ -104,9 +106,10 @@ pub fn unreported_backup_failure(story: &Story, recording: &Recording) -> Option
 /// The uses of `told` that cannot fail, because the notice at the first start names their host.
 pub fn vacuous_expectations(story: &Story, recording: &Recording) -> Vec<String> {
     let was_found_on = |subject: &Subject| {
-        recording.warnings.iter().any(|(_, alert)| {
-            alert.key.topic == AlertTopic::FoundOn && is_about(&alert.key, subject)
-        })
+        recording
+            .warnings
+            .iter()
+            .any(|(_, alert)| alert.code == BlockCode::FoundOn && is_about(&alert.key(), subject))
     };
 
     let vacuous = story.expects.iter().filter(|expectation| {
@@ -124,16 +127,16 @@ pub fn vacuous_expectations(story: &Story, recording: &Recording) -> Vec<String>
     vacuous.map(describe).collect()
 }
 
-fn is_about(key: &AlertKey, subject: &Subject) -> bool {
+fn is_about(key: &ProblemKey, subject: &Subject) -> bool {
     match subject {
-        Subject::Host(host) => key.host.as_deref() == Some(host.as_str()),
-        Subject::Guest(guest) => key.guest == Some(guest.to_string()),
+        Subject::Host(host) => key.host.as_ref() == Some(host),
+        Subject::Guest(guest) => key.guest == Some(*guest),
     }
 }
 
 /// Whether an expectation names this warning, counts it, or says that its owner is told of it.
-fn allows(expectation: &Expectation, at: Duration, alert: &Alert) -> bool {
-    let concerns = |subject: &Subject| is_about(&alert.key, subject);
+fn allows(expectation: &Expectation, at: Duration, alert: &Problem) -> bool {
+    let concerns = |subject: &Subject| is_about(&alert.key(), subject);
     if expectation.told.iter().any(concerns) {
         return true;
     }
@@ -144,7 +147,7 @@ fn allows(expectation: &Expectation, at: Duration, alert: &Alert) -> bool {
         return true;
     }
 
-    let is_named = expectation.warned.iter().any(|code| code == alert.key.topic.code());
+    let is_named = expectation.warned.iter().any(|code| code == alert.code.as_str());
     let is_counted = expectation
         .at_most
         .iter()

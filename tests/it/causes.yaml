@@ -56,6 +56,12 @@ codes:
       - { at: "Mon 09:30:10", signal: { builds: null } }
       - { at: "Mon 10:30", signal: { builds: 0 } }
 
+  slow_stop:
+    events:
+      - { at: "Mon 09:29", answers: { host: host2, path: /status, method: POST, how: hang } }
+      - { at: "Mon 09:30", down: host2, yes: true }
+      - { at: "Mon 09:33", task: { host: host2, kind: stopall, for: 20m } }
+
   traffic_uncounted:
     guests: [{ vmid: 130, kind: vm, host: host2, hostpci: ["0000:03:00"], config: { net0: "" }, disks: [{ storage: nas }] }]
     policy: { guests: [{ match: { vmid: [130] }, otherwise: shutdown }] }

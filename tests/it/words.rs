@@ -37,8 +37,7 @@ fn every_code_has_a_message() {
     use BlockCode::{HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble};
     let without_row = [HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble];
 
-    let blocks = BlockCode::KNOWN
-        .iter()
+    let blocks = BlockCode::shown()
         .filter(|code| !without_row.contains(code))
         .map(BlockCode::as_str)
         .filter(|code| !has(&all, code));

@@ -366,7 +366,7 @@ fn files_of_a_folder_have_no_circular_imports() {
     // `cli` imports every command, so this also keeps `daemon`, `doctor` and `setup` from it.
     folders.insert("app".into());
     folders.insert("service/problems".into());
-    let groups = ["constraints", "guests", "hosts", "placement", "reports"];
+    let groups = ["backups", "constraints", "guests", "hosts", "placement", "reports"];
     folders.extend(groups.map(|group| format!("planner/plan/{group}")));
     let subjects = sources
         .iter()
@@ -478,6 +478,42 @@ fn only_execute_sends_requests() {
         }
     }
     assert_none(broken, "a request that no safety check has cleared");
+}
+
+/// What only tells the owner may make no entry on which a decision rests, and may plan nothing.
+#[test]
+fn reports_only_report() {
+    const REPORTING: [&str; 4] = [
+        "src/planner/plan/reports",
+        "src/planner/status",
+        "src/service/alerts",
+        "src/service/problems",
+    ];
+    // Only reports read these entries.
+    const OWN_ENTRIES: [(&str, &str); 2] =
+        [("reports/lost_backups.rs", "BackupJudged"), ("problems/raised.rs", "ProblemRaised")];
+    const MAKES_ENTRIES: [&str; 4] = ["<Entry>", "-> Entry", ".entries.push(", ".entries.extend("];
+    const PLANS: [&str; 5] =
+        ["PlanDraft", "StageOutput::moving(", "PlannedMove {", ".moves.push(", "&mut Ledger"];
+
+    let mut broken = Vec::new();
+    for source in sources("src") {
+        if !REPORTING.iter().any(|start| source.path.to_string_lossy().starts_with(start)) {
+            continue;
+        }
+
+        let code = source.own_code();
+        broken.extend(PLANS.iter().flat_map(|word| source.places(code, word)));
+        match OWN_ENTRIES.iter().find(|(file, _)| source.path.ends_with(file)) {
+            Some((_, own)) => {
+                let others =
+                    paths_from(code, "Entry::").into_iter().filter(|(name, _)| name != own);
+                broken.extend(others.map(|(name, _)| format!("{}: {name}", source.path.display())));
+            }
+            None => broken.extend(MAKES_ENTRIES.iter().flat_map(|word| source.places(code, word))),
+        }
+    }
+    assert_none(broken, "a decision among the reports");
 }
 
 #[test]

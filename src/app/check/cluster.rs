@@ -20,7 +20,7 @@ use spot_model::{
 use spot_planner::facts::storages::served_by_guest;
 use spot_planner::facts::{Guest, GuestPhase};
 use spot_planner::ledger::GuestRecord;
-use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::placement::immobile_guests::for_guest;
 use spot_planner::plan::reports::never_idle::{self, NeverIdle};
 use spot_planner::plan::{
     ImmobileGuest, PlanContext, fault_of_needs, plan_without_journal, voters_without_journal,

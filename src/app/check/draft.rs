@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::{Answer, HostName, Observation, Question, Vmid};
-use spot_planner::plan::reports::immobile_guests::for_guest;
+use spot_planner::plan::placement::immobile_guests::for_guest;
 use spot_planner::plan::reports::rule_effects::{
     Effect, hibernates_no_guest, is_shut_down_instead_of_moved, keeps_host_on,
 };

@@ -239,6 +239,7 @@ impl OfflineState {
             coming_sleeps: Default::default(),
             problems: spot_service::problems::remembered(&self.journal),
             solved: Vec::new(),
+            tracked: Vec::new(),
             holds: self.blocks(None),
             forecasts: Vec::new(),
             night: Vec::new(),
@@ -343,6 +344,7 @@ impl OfflineState {
             .filter(|(key, _)| host.is_none() || key.host.as_ref() == host)
             .map(|(key, block)| BlockView {
                 part: None,
+                nuance: None,
                 code: key.code.clone(),
                 host: key.host.clone(),
                 guest: key.guest,

@@ -2,6 +2,8 @@
 //! ahead.
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Vmid};
 
@@ -51,10 +53,36 @@ pub struct Blocked {
     pub guest: Option<Vmid>,
     /// The door, backup job, storage or policy that it is about.
     pub part: Option<Box<str>>,
+    pub nuance: Option<Nuance>,
     /// When the block ends by itself, if known.
     pub until: Option<Timestamp>,
     pub sentence: String,
     pub remedy: Text,
+}
+
+/// What sets a block or problem apart from others with the same code.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum Nuance {
+    /// The state that would keep the host on could not be read.
+    Unread,
+    /// The only tasks that keep the host on are open consoles.
+    Console,
+    /// The guest only waits in line behind others in an ordinary start, or the host in an ordinary
+    /// power-off.
+    InTurn,
+    /// The guest runs, and its move waits only for a backup.
+    AfterBackup,
+    /// The guest waits only for the end of a drain.
+    AfterDrain,
+    /// The host is slow to become ready.
+    Starting,
+    /// The host stays on because somebody may be using it.
+    PossibleUse,
+    /// The unknown task began before the service started.
+    BeforeStart,
 }
 
 /// Whether something may be done. `?` passes a refusal on.
@@ -114,22 +142,6 @@ impl std::fmt::Display for Blocker {
 }
 
 impl Blocked {
-    /// A value of `part`: the block has the code of an inhibitor whose state could not be read.
-    pub const UNREAD: &str = "unread";
-    /// A value of `part`: the only tasks that keep the host on are open consoles.
-    pub const CONSOLE: &str = "console";
-    /// A value of `part`: the guest only waits in line behind others in an ordinary start, or the
-    /// host in an ordinary power-off.
-    pub const IN_TURN: &str = "in_turn";
-    /// A value of `part`: the guest runs, and its move waits only for a backup.
-    pub const AFTER_BACKUP: &str = "after_backup";
-    /// A value of `part`: the host is slow to become ready.
-    pub const STARTING: &str = "starting";
-    /// A value of `part`: the host stays on because somebody may be using it.
-    pub const POSSIBLE_USE: &str = "possible_use";
-    /// A value of `part`: the unknown task began before the service started.
-    pub const BEFORE_START: &str = "before_start";
-
     /// When it ends, if that is known.
     pub fn end(&self) -> Option<Timestamp> {
         self.until.filter(|_| !self.code.is_retried())
@@ -165,6 +177,7 @@ impl Blocked {
             host: Some(host.clone()),
             guest: None,
             part: None,
+            nuance: None,
             until: Some(again),
             sentence: why,
             remedy,
@@ -181,6 +194,10 @@ impl Blocked {
 
     pub fn part(self, name: &impl ToString) -> Blocked {
         Blocked { part: Some(name.to_string().into()), ..self }
+    }
+
+    pub fn nuance(self, nuance: Nuance) -> Blocked {
+        Blocked { nuance: Some(nuance), ..self }
     }
 
     pub fn until(mut self, until: impl Into<Option<Timestamp>>) -> Blocked {
@@ -203,6 +220,7 @@ impl<R: Into<Text>> From<(&'static str, String, R)> for Blocked {
             host: None,
             guest: None,
             part: None,
+            nuance: None,
             until: None,
             sentence,
             remedy,

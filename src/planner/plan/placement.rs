@@ -4,6 +4,7 @@ pub mod assignment;
 pub(super) mod capacity;
 pub(super) mod demand;
 pub(super) mod evacuation;
+pub mod immobile_guests;
 pub(super) mod pool;
 pub(super) mod postponement;
 pub(super) mod relief;

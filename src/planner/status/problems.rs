@@ -8,7 +8,8 @@ use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Vmid};
 use spot_policy::AcceptedProblem;
 
-use super::Status;
+use super::{BlockView, Status};
+use crate::facts::Nuance;
 
 /// Something that is not as the policy says, until it is seen to work again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -18,6 +19,9 @@ pub struct Problem {
     pub guest: Option<Vmid>,
     /// The name of the door, backup job, storage or policy that it is about.
     pub part: Option<String>,
+    /// What sets it apart from another problem with the same code and subject; absent for most.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nuance: Option<Nuance>,
     pub kind: AlertKind,
     pub severity: Severity,
     pub since: Timestamp,
@@ -46,9 +50,67 @@ pub struct ProblemDetail {
     pub remedy: Text,
 }
 
+/// What a problem or an event is about. The owner is told once for each key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ProblemKey {
+    pub code: BlockCode,
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+    pub part: Option<String>,
+    pub nuance: Option<Nuance>,
+}
+
+/// How far a problem or an event has come. One that has ended is kept for two minutes, in which it
+/// may turn out not to be over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// It has not lasted for its delay, or another problem explains it.
+    Pending,
+    Open,
+    /// What had failed was seen to work again.
+    Solved,
+    /// It has ended although nothing was mended, so no all-clear is sent.
+    Dropped,
+}
+
+impl ProblemKey {
+    pub fn of_cluster(code: BlockCode) -> ProblemKey {
+        ProblemKey { code, ..ProblemKey::default() }
+    }
+
+    pub fn of_host(code: BlockCode, host: &HostName) -> ProblemKey {
+        ProblemKey { host: Some(host.clone()), ..ProblemKey::of_cluster(code) }
+    }
+}
+
+impl From<&BlockView> for ProblemKey {
+    fn from(block: &BlockView) -> ProblemKey {
+        // A guest that was left off is the same news on whichever host it lies.
+        let host = if block.code == BlockCode::GuestOff { None } else { block.host.clone() };
+        // A guest that is down has one problem, whatever it waits for.
+        let nuance = match block.nuance {
+            Some(Nuance::InTurn | Nuance::AfterDrain) => None,
+            other => other,
+        };
+        let BlockView { code, guest, part, .. } = block;
+        ProblemKey { code: code.clone(), host, guest: *guest, part: part.clone(), nuance }
+    }
+}
+
 impl Problem {
     /// What to do with [`Problem::accept_line`]. A file can have that key only once.
     pub const HOW_TO_ACCEPT: &str = "add this line to the policy, or extend its `accept` list";
+
+    pub fn key(&self) -> ProblemKey {
+        let Problem { code, host, guest, part, nuance, .. } = self;
+        ProblemKey {
+            code: code.clone(),
+            host: host.clone(),
+            guest: *guest,
+            part: part.clone(),
+            nuance: *nuance,
+        }
+    }
 
     /// Whether the owner should do something about it.
     pub fn needs_attention(&self) -> bool {

@@ -122,7 +122,7 @@ impl Backlog {
     pub fn without_own_fault<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
         let mut status = Cow::Borrowed(status);
         if let Some(own_fault) = &*self.fault.borrow() {
-            status.to_mut().problems.retain(|problem| {
+            status.to_mut().tracked.retain(|(problem, _)| {
                 problem.code != own_fault.code || problem.part.as_deref() != Some(self.channel)
             });
         }

@@ -7,14 +7,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::Secret;
+use spot_messages::BlockCode;
 use spot_messages::ReasonCode;
 use spot_model::HostName;
-use spot_planner::status::{HostView, ModeCode, Status, escaped};
+use spot_planner::status::{HostView, ModeCode, Problem, Status, escaped};
 use spot_service::alerts::announced_power_off;
 use spot_service::{Command, CommandReply, LinkKey, Submission};
 use tokio::sync::{mpsc, oneshot, watch};
-
-use super::{Alert, AlertTopic};
 
 /// The service answers at the end of its next turn, which begins at once.
 const LINK_REPLY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -31,7 +30,7 @@ pub struct ExtraHourOffer {
 
 impl ExtraHourOffer {
     /// The offers for the alerts of one notice, one for each host.
-    pub(super) fn all(alerts: &[Alert], status: &Status) -> Vec<ExtraHourOffer> {
+    pub(super) fn all(alerts: &[Problem], status: &Status) -> Vec<ExtraHourOffer> {
         let mut offers: Vec<ExtraHourOffer> = Vec::new();
         for offer in alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status)) {
             if offers.iter().all(|known| known.host != offer.host) {
@@ -43,16 +42,16 @@ impl ExtraHourOffer {
 
     /// The offer for an alert. Only a host that is about to sleep, or a standalone host that is
     /// lost, gets one.
-    fn of(alert: &Alert, status: &Status) -> Option<ExtraHourOffer> {
-        let name = alert.key.host.as_deref()?;
+    fn of(alert: &Problem, status: &Status) -> Option<ExtraHourOffer> {
+        let name = alert.host.as_ref()?;
         if status.mode != ModeCode::Act {
             return None;
         }
 
-        let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
-        let goes_off = match alert.key.topic {
-            AlertTopic::Sleeps => Some(expected_power_off(host, status)?),
-            AlertTopic::Lost if status.standalone && host.node.is_some() => None,
+        let host = status.hosts.iter().find(|host| host.name == *name)?;
+        let goes_off = match alert.code {
+            BlockCode::GoesOff => Some(expected_power_off(host, status)?),
+            BlockCode::HostLost if status.standalone && host.node.is_some() => None,
             _ => return None,
         };
         Some(ExtraHourOffer { host: host.name.clone(), goes_off, link: None })

@@ -19,7 +19,7 @@ impl Receipts {
     /// read, all open problems are sent again.
     pub fn resume(folder: &Path, channel: &Channel, outbox: &mut Outbox) -> Receipts {
         let file = folder.join(file_name(channel));
-        let sent = fs::read(&file).ok().and_then(|json| serde_json::from_slice(&json).ok());
+        let sent = fs::read(&file).ok().and_then(|json| SentProblems::read(&json));
         outbox.resume(sent.unwrap_or_default());
         Receipts { file, saved: outbox.sent() }
     }

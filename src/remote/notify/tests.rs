@@ -70,6 +70,7 @@ fn outbox(severity: Severity) -> Outbox {
 
 fn listed(list: &mut ProblemList, mut status: Status) -> Status {
     list.update(&mut status, Vec::new(), &[], None);
+    list.update_events(&mut status, None);
     status
 }
 
@@ -227,6 +228,7 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
 
     for mut status in after_one_failure("wake_failing", 30 * 24) {
         list.update(&mut status, Vec::new(), &[], policy.as_ref());
+        list.update_events(&mut status, policy.as_ref());
         assert_eq!(status.problems[0].accepted, policy.is_some());
         for notice in due_notices(&mut outbox, &status) {
             days.push(notice.at.duration_since(at(0)).as_hours() / 24);
@@ -310,6 +312,28 @@ fn a_restart_sends_again_only_what_has_not_arrived() {
             }
         }
     }
+}
+
+#[test]
+fn what_an_older_version_has_sent_is_not_sent_again_and_gets_its_all_clear() {
+    let receipt = |topic: Value, host: Option<&str>, sentence: &str| {
+        let sent =
+            json!({ "at": at(-60), "incident": 1, "severity": "urgent", "sentence": sentence });
+        json!([{ "topic": topic, "host": host, "guest": null, "part": null }, "hosts", sent])
+    };
+    let saved = json!([
+        receipt(json!("Lost"), Some("host3"), "host3 stopped responding"),
+        receipt(json!({ "Blocked": "config_rose" }), Some("host2"), "host2 would be thrown out"),
+    ]);
+    let mut outbox = outbox(Severity::Warning);
+    outbox.resume(SentProblems::read(saved.to_string().as_bytes()).unwrap());
+
+    let rose = vec![hold("config_rose", "host2", "host2 would be thrown out")];
+    let mut story = every(0..600, |at| Status { holds: rose.clone(), ..missing(at, "missing") });
+    story.extend(every(600..900, |at| missing(at, "awake")));
+
+    let over = "720 home: over: host2 would be thrown out (and 1 more)";
+    assert_eq!(describe(&mut outbox, story), [over]);
 }
 
 #[test]
@@ -885,7 +909,10 @@ fn a_running_host_is_offered_one_hour_from_the_limit_of_its_guests_unless_it_sta
             status.guests.push(serde_json::from_value(guest).unwrap());
         }
 
-        let notices = due_notices(&mut outbox(Severity::Warning), &status);
+        let notices = due_notices(
+            &mut outbox(Severity::Warning),
+            &listed(&mut ProblemList::default(), status),
+        );
         let offered: Vec<_> = notices[0].offers.iter().map(|offer| offer.goes_off).collect();
         assert_eq!(offered, expected);
     }

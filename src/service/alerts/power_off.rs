@@ -13,10 +13,11 @@ use spot_planner::plan::hosts::coming_sleeps::{
 };
 use spot_planner::status::week::time_words;
 use spot_planner::status::{
-    BlockView, GuestView, HostView, ImmobileGuestView, ModeCode, OtherwiseCode, ReasonView, Status,
+    BlockView, GuestView, HostView, ImmobileGuestView, ModeCode, OtherwiseCode, Problem,
+    ProblemKey, ReasonView, Status,
 };
 
-use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, event_alert};
+use super::{Alert, Severity};
 
 /// A service that has just started knows all reasons of a host to be on after this time.
 const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
@@ -41,6 +42,12 @@ enum Prospect<'s> {
     GuestStays(&'s ImmobileGuestView),
 }
 
+/// What an announcement says.
+struct Wording {
+    sentence: String,
+    remedy: String,
+}
+
 /// A power-off that is due to be announced.
 struct Announcement<'s> {
     status: &'s Status,
@@ -54,9 +61,14 @@ struct Announcement<'s> {
 /// window. That is a warning only if it may interrupt somebody's work.
 pub(super) fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let announcement = Announcement::of(host, status)?;
-    let key = AlertTopic::Sleeps.host_key(host);
-    let alert = event_alert(key, AlertKind::Hosts, announcement.severity(), announcement.wording());
-    Some(Alert { after: announcement.confirmed_after(), is_forecast: true, ..alert })
+    let Wording { sentence, remedy } = announcement.wording();
+    let alert =
+        Alert::defined(ProblemKey::of_host(BlockCode::GoesOff, &host.name), sentence, remedy)?;
+    Some(Alert {
+        severity: announcement.severity(),
+        after: announcement.confirmed_after(),
+        ..alert
+    })
 }
 
 /// The time at which a notification says that `host` will be powered off, and for how long the
@@ -348,13 +360,13 @@ fn near_use_limit(guest: &GuestView, status: &Status) -> Option<Timestamp> {
     guest.in_use?.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)
 }
 
-/// Whether `key` announces the limit of a wait that still goes on. Its alert disappears in each
+/// Whether `problem` announces the limit of a wait that still goes on. Its alert disappears in each
 /// pause of the use, but is no news when the load returns.
-pub fn announces_present_wait(key: &AlertKey, status: &Status) -> bool {
-    key.topic == AlertTopic::Sleeps
-        && status.guests.iter().any(|guest| {
-            near_use_limit(guest, status).is_some() && key.guest == Some(guest.vmid.to_string())
-        })
+pub fn announces_present_wait(problem: &Problem, status: &Status) -> bool {
+    let waits = |guest: &GuestView| {
+        problem.guest == Some(guest.vmid) && near_use_limit(guest, status).is_some()
+    };
+    problem.code == BlockCode::GoesOff && status.guests.iter().any(waits)
 }
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.
@@ -369,23 +381,13 @@ pub(super) fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Aler
     }
 
     let GuestView { host, vmid, .. } = guest;
-    let wording = Wording {
-        sentence: format!(
-            "guest {vmid} on {host} is still in use, but spot waits for it only until {limit:.0}"
-        ),
-        remedy: format!(
-            "to keep it running, run spot up --guest {vmid}; the limit comes from `in_use.at_most`, \
-             or from a booking to be off"
-        ),
-    };
-    let key = AlertKey {
-        topic: AlertTopic::Sleeps,
-        host: Some(host.to_string()),
-        guest: Some(vmid.to_string()),
-        part: None,
-    };
-    Some(Alert {
-        is_forecast: true,
-        ..event_alert(key, AlertKind::Hosts, Severity::Warning, wording)
-    })
+    let sentence = format!(
+        "guest {vmid} on {host} is still in use, but spot waits for it only until {limit:.0}"
+    );
+    let remedy = format!(
+        "to keep it running, run spot up --guest {vmid}; the limit comes from `in_use.at_most`, or \
+         from a booking to be off"
+    );
+    let key = ProblemKey { guest: Some(*vmid), ..ProblemKey::of_host(BlockCode::GoesOff, host) };
+    Alert::defined(key, sentence, remedy)
 }

@@ -22,7 +22,7 @@ use spot_messages::{BlockCode, Text, about, phrase};
 use spot_model::operation::InFlight;
 use spot_model::request::Move;
 use spot_model::{HostName, Observation, Question, Vmid};
-use spot_planner::facts::Blocked;
+use spot_planner::facts::Nuance;
 use spot_planner::ledger::{Entry, Ledger, Pause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, GuestScope, Reason, ReasonSource};
@@ -243,8 +243,7 @@ impl ProgressTracker {
     ) -> Option<CommandView> {
         let (block, final_from) = turn.awaited_block(command, host_is_idle)?;
         // The power-off of another host is progress, although nothing happens on this one.
-        let is_in_turn =
-            block.code == BlockCode::Busy && block.part.as_deref() == Some(Blocked::IN_TURN);
+        let is_in_turn = block.code == BlockCode::Busy && block.nuance == Some(Nuance::InTurn);
         if is_in_turn && turn.now < command.since + COMMAND_TIMEOUT {
             let why = block.sentence.clone();
             return Some(command.clone().with_state(turn.now, CommandState::UnderWay, why));

@@ -1,16 +1,18 @@
-//! Converts a journal of the schemas 1 to 11. Only this module knows their forms.
+//! Converts a journal of the schemas 1 to 12. Only this module knows their forms.
 //!
 //! The ledger is worked out by the old rules, and stored as a snapshot at the last entry. The old
 //! entries are then only history. They keep their numbers, kinds and sentences, and are rewritten
 //! where today's types could not read them.
 
 mod entries;
+mod problems;
 mod schema_1;
 mod snapshots;
 #[cfg(test)]
 mod tests;
 
 use jiff::Timestamp;
+pub(crate) use problems::upgraded_receipts;
 use rusqlite::params;
 use serde_json::Value;
 use spot_model::operation::OutOfOrder;
@@ -18,12 +20,10 @@ use spot_planner::detect;
 use spot_planner::ledger::{BY_HAND, Effect, Entry, Ledger, Wants};
 
 use super::schema::SCHEMA;
-use super::{Journal, JournalError, from_nanoseconds, nanoseconds};
+use super::{Journal, JournalError, StateRow, from_nanoseconds, nanoseconds};
 
-/// From this schema on, a journal needs only the new number, because later schemas have only added
-/// kinds of entries.
+/// From this schema on, entries and snapshots have their present form.
 const FIRST_OF_PRESENT_FORM: i64 = 11;
-const DROPPED_PROBLEMS: &[&str] = &["always_sends", "storage_undeclared"];
 
 /// The state after the last old entry, and the entries that have a new form, by number.
 struct Conversion {
@@ -34,38 +34,39 @@ struct Conversion {
 impl Journal {
     /// Converts the journal in one transaction.
     pub(super) fn migrate(&self) -> Result<(), JournalError> {
-        if self.schema()? >= FIRST_OF_PRESENT_FORM {
-            let raised = self.connection.pragma_update(None, "user_version", SCHEMA);
-            return raised.map_err(|fault| self.fault(fault));
-        }
+        let conversion =
+            if self.schema()? < FIRST_OF_PRESENT_FORM { Some(self.conversion()?) } else { None };
 
-        let Conversion { ledger, rewritten } = self.conversion()?;
-        let problems = self.converted_problems()?;
+        let sql = |fault| self.fault(fault);
+        let transaction = self.connection.unchecked_transaction().map_err(sql)?;
+        if let Some(conversion) = conversion {
+            self.write_conversion(conversion).map_err(sql)?;
+        }
+        self.convert_problems()?;
+        transaction.pragma_update(None, "user_version", SCHEMA).map_err(sql)?;
+        transaction.commit().map_err(sql)
+    }
+
+    fn write_conversion(
+        &self,
+        Conversion { ledger, rewritten }: Conversion,
+    ) -> rusqlite::Result<()> {
         let snapshot = serde_json::to_string(&ledger).expect("a ledger is always JSON");
         let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
 
-        let write = || -> rusqlite::Result<()> {
-            let transaction = self.connection.unchecked_transaction()?;
-            for (seq, entry) in &rewritten {
-                transaction
-                    .prepare_cached("UPDATE entries SET entry = ?2 WHERE seq = ?1")?
-                    .execute(params![seq, entry.to_string()])?;
-            }
+        for (seq, entry) in &rewritten {
+            self.connection
+                .prepare_cached("UPDATE entries SET entry = ?2 WHERE seq = ?1")?
+                .execute(params![seq, entry.to_string()])?;
+        }
 
-            if let Some(problems) = &problems {
-                transaction.execute("UPDATE problems SET json = ?1", [problems.to_string()])?;
-            }
-
-            transaction.execute_batch("DELETE FROM snapshots; DROP TABLE IF EXISTS converted;")?;
-            transaction.execute(
-                "INSERT INTO snapshots (seq, at, ledger)
-                 SELECT coalesce(max(seq), 0), ?1, ?2 FROM entries",
-                params![at, snapshot],
-            )?;
-            transaction.pragma_update(None, "user_version", SCHEMA)?;
-            transaction.commit()
-        };
-        write().map_err(|fault| self.fault(fault))
+        self.connection.execute_batch("DELETE FROM snapshots; DROP TABLE IF EXISTS converted;")?;
+        self.connection.execute(
+            "INSERT INTO snapshots (seq, at, ledger)
+             SELECT coalesce(max(seq), 0), ?1, ?2 FROM entries",
+            params![at, snapshot],
+        )?;
+        Ok(())
     }
 
     fn conversion(&self) -> Result<Conversion, JournalError> {
@@ -106,20 +107,17 @@ impl Journal {
         Ok(Conversion { ledger, rewritten })
     }
 
-    /// The saved problems without those that no longer exist, which nothing could ever end.
-    fn converted_problems(&self) -> Result<Option<Value>, JournalError> {
-        if self.number("SELECT count(*) FROM sqlite_schema WHERE name = 'problems'")? == 0 {
-            return Ok(None);
-        }
-
-        let without_dropped = |text: String| {
-            let mut saved: Value = serde_json::from_str(&text).ok()?;
-            saved.get_mut("tracked")?.as_array_mut()?.retain(|tracked| {
-                DROPPED_PROBLEMS.iter().all(|code| tracked["problem"]["code"] != *code)
-            });
-            Some(saved)
+    fn convert_problems(&self) -> Result<(), JournalError> {
+        self.create_state_rows()?;
+        let Some(mut saved) = self.state(StateRow::Problems).filter(Value::is_object) else {
+            return Ok(());
         };
-        Ok(self.saved_problems()?.and_then(without_dropped))
+
+        if let Some(storages) = problems::take_count(&mut saved, "inactive_storages") {
+            self.write_state(StateRow::InactiveStorages, &storages.to_string())?;
+        }
+        problems::upgrade_row(&mut saved);
+        self.write_state(StateRow::Problems, &saved.to_string())
     }
 
     /// The number of the last entry written in schema 1: 0 if there is none, and `i64::MAX` if the

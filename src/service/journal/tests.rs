@@ -480,7 +480,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         }
 
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 12));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 13));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);

@@ -1,185 +1,217 @@
 //! Which warning explains which symptom, so that one fault makes one notification.
 
-use std::collections::BTreeMap;
-
 use jiff::Timestamp;
-use spot_messages::BlockCode;
+use spot_messages::BlockCode::{self, *};
 use spot_messages::problems::{Flag, Proof};
-use spot_model::HostName;
-use spot_planner::status::{Problem, Severity};
+use spot_planner::status::{Phase, Problem, ProblemKey, Severity};
 
-use super::losses::Loss;
-use super::{RECOVERY_GRACE, TrackedProblem};
-use crate::alerts::{AlertKey, AlertTopic};
+use super::tracked::{RECOVERY_GRACE, Tracked, WakeFault};
+
+/// One way in which a warning may explain a symptom.
+type Explanation = fn(&Pair<'_>) -> bool;
+
+/// The symptoms, each with the warnings that explain it. They are raised in this order, after all
+/// other warnings, so a row comes after the rows of its causes.
+const SYMPTOMS: &[(BlockCode, &[Explanation])] = &[
+    (BackupMissed, &[names_stopped_guest]),
+    (NoSender, &[is_failed_wake]),
+    (NotSent, &[lacks_sender]),
+    (StartedInDrain, &[is_of_same_drain]),
+    (LowAbsent, &[is_loss_of_host]),
+    (NotReady, &[lacks_quorum]),
+    (RescueImpossible, &[lacks_quorum_for_rescue]),
+    (WakeFailing, &[lacks_sender, is_loss_behind_wake]),
+    (HostNotReady, &[stops_everything, has_host_down, has_plug_off]),
+    (GuestWaits, &[reports_host_down, lacks_quorum, is_same_stop]),
+    (BackupLost, &[reports_host_down, has_foreseen_loss]),
+    (StaysOn, &[stops_power_offs, names_same_cause, keeps_host_on]),
+    (StaysOnDaily, &[stops_power_offs, names_same_cause, keeps_host_on, covers_missed_sleeps]),
+];
+
+struct Pair<'a> {
+    warning: &'a Tracked,
+    symptom: &'a Tracked,
+    now: Timestamp,
+}
 
 /// The order in which problems are raised: each one after those that may explain it.
-pub(super) fn rank(problem: &Problem) -> u8 {
-    if problem.severity == Severity::Remark {
-        return 5;
-    }
-    match problem.code {
-        BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 4,
-        BlockCode::GuestWaits => 3,
-        BlockCode::HostNotReady => 2,
-        BlockCode::NotReady
-        | BlockCode::WakeFailing
-        | BlockCode::LowAbsent
-        | BlockCode::RescueImpossible => 1,
-        _ => 0,
-    }
+pub(super) fn rank(problem: &Problem) -> (bool, Option<usize>) {
+    let row = SYMPTOMS.iter().position(|(code, _)| *code == problem.code);
+    (problem.severity == Severity::Remark, row)
 }
 
-/// Whether `problem` is a wake that fails because its host is among the `unreachable` ones. `known`
-/// is the same problem in the previous turn.
-pub(super) fn lacks_sender(
-    problem: &Problem,
-    known: Option<&TrackedProblem>,
-    unreachable: &[HostName],
-) -> bool {
-    let is_unreachable = problem.host.as_ref().is_some_and(|host| unreachable.contains(host));
-    match problem.code {
-        // It is still found until the next round of packets.
-        BlockCode::NotSent => is_unreachable || known.is_some_and(|known| known.lacks_sender),
-        // A host that has ignored packets before must still be seen to wake.
-        BlockCode::WakeFailing => is_unreachable && known.is_none_or(|known| known.lacks_sender),
-        _ => false,
-    }
-}
-
-/// Whether `problem` is the failed wake of a lost host, which has no reason to be on but those that
-/// it had at its loss.
-pub(super) fn follows_from_loss(problem: &Problem, losses: &BTreeMap<HostName, Loss>) -> bool {
-    let loss = problem.host.as_ref().and_then(|host| losses.get(host));
-    problem.code == BlockCode::WakeFailing && loss.is_some_and(|loss| !loss.has_later_reason)
-}
-
-/// Whether the owner knows of `cause`, so that `symptom` needs no notification of its own.
-pub(super) fn covers(cause: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) -> bool {
-    if symptom.lacks_sender {
-        return cause.is_open()
-            && !cause.problem.accepted
-            && cause.problem.host == symptom.problem.host
-            && (cause.lacks_sender || cause.problem.code == BlockCode::NoSender);
-    }
-
-    if symptom.problem.code == BlockCode::WakeFailing {
-        return symptom.follows_from_loss
-            && cause.is_open()
-            && cause.problem.code == BlockCode::HostLost
-            && cause.problem.host == symptom.problem.host
-            && cause.problem.needs_attention();
-    }
-
-    // A failed wake that the warning about the sender has covered still explains what follows. So
-    // does a host that is not ready because the quorum is lost.
-    let may_be_covered = cause.lacks_sender || cause.problem.code == BlockCode::NotReady;
-    let is_covered = may_be_covered && cause.explained.is_some() && cause.ended.is_none();
-    (cause.is_open() || is_covered) && explains(cause, symptom, now)
-}
-
-/// Whether the warning `tracked` explains `symptom`.
-fn explains(tracked: &TrackedProblem, symptom: &TrackedProblem, now: Timestamp) -> bool {
-    use BlockCode::*;
-    let TrackedProblem { problem: cause, cause: quoted, proof, .. } = tracked;
-    let TrackedProblem { problem: symptom, cause: named, .. } = symptom;
-    if cause.severity == Severity::Remark {
+/// Whether the owner knows of `warning`, so that `symptom` needs no notification of its own.
+pub(super) fn explains(warning: &Tracked, symptom: &Tracked, now: Timestamp) -> bool {
+    if warning.problem.severity == Severity::Remark || !is_known(warning) {
         return false;
     }
 
-    let stops_everything = cause.code.blocks_all() || matches!(cause.code, NoQuorum | Trouble);
-    let same_host = cause.host.is_some() && cause.host == symptom.host;
-    let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
-    // An owner who has accepted that a host is down is still notified of its guests and backups.
-    let host_is_reported_down = host_is_down && !cause.accepted;
-    // Without a quorum no host becomes ready, and no guest starts.
-    let lacks_quorum = cause.code == NoQuorum && !cause.accepted;
-
-    match &symptom.code {
-        HostNotReady => {
-            let plug_is_off = same_host && cause.code == PlugOff;
-            stops_everything || host_is_down || plug_is_off
-        }
-        NotReady => lacks_quorum,
-        LowAbsent => host_is_reported_down && cause.code == HostLost,
-        // If it names a host, it has a remedy of its own.
-        RescueImpossible => lacks_quorum && symptom.host.is_none(),
-        NoSender => same_host && matches!(cause.code, NotSent | WakeFailing),
-        GuestWaits => {
-            let is_same_stop =
-                *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
-            host_is_reported_down || lacks_quorum || (cause.guest == symptom.guest && is_same_stop)
-        }
-        StaysOn | StaysOnDaily => {
-            let stops_all = stops_everything || cause.code.stops_all_power_offs();
-            let is_same_news = symptom.code == StaysOnDaily
-                && (cause.code == StaysOnDaily || is_reported_by(tracked, named.as_ref()));
-            let is_named = quoted.as_ref().zip(named.as_ref()).is_some_and(is_same_cause);
-            stops_all
-                || (same_host && (is_same_news || is_named || keeps_its_host_on(tracked, now)))
-        }
-        BackupLost => {
-            let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
-            host_is_reported_down || (same_job && cause.code == BackupMissed)
-        }
-        // The failure has already named the stopped guest that the job needs.
-        BackupMissed => {
-            cause.code == BackupLost
-                && cause.part == symptom.part
-                && cause.guest.is_some()
-                && cause.guest == symptom.guest
-        }
-        // One explanation is enough for each drain.
-        StartedInDrain => same_host && cause.code == StartedInDrain && !cause.accepted,
-        code => {
-            let is_quoted = *quoted == Some(AlertKey::from(symptom))
-                || (cause.code == OutageHeld && (code.keeps_on() || code.is_lasting()));
-            symptom.severity == Severity::Remark && same_host && is_quoted
-        }
+    let pair = Pair { warning, symptom, now };
+    match SYMPTOMS.iter().find(|(code, _)| *code == symptom.problem.code) {
+        Some((_, explanations)) => explanations.iter().any(|explains| explains(&pair)),
+        None => quotes_remark(&pair),
     }
 }
 
-/// Whether `warning` is already about the `cause` of missed sleeps. That cause is not found while
-/// the host is wanted, which is when a sleep may turn out to be missed.
-fn is_reported_by(warning: &TrackedProblem, cause: Option<&AlertKey>) -> bool {
-    let Some(cause) = cause else { return false };
-    let own = AlertKey::from(&warning.problem);
-
-    if is_use(cause) {
-        return warning.problem.code == BlockCode::SignalUnread && own.guest == cause.guest;
+/// A failed wake that the warning about the sender has explained still explains what follows. So
+/// does a host that is not ready because the quorum is lost.
+fn is_known(warning: &Tracked) -> bool {
+    let is_passed_on =
+        warning.wake_fault == Some(WakeFault::NoSender) || warning.problem.code == NotReady;
+    match warning.phase() {
+        Phase::Open => true,
+        Phase::Pending => is_passed_on && warning.delay.explained.is_some(),
+        Phase::Solved | Phase::Dropped => false,
     }
-    // Such a warning is raised again by itself when its cause changes.
-    let is_about_a_block = warning.proof == Proof::HostOff && !is_intended_wait(cause);
-    is_about_a_block || is_same_cause((&own, cause))
 }
 
-fn is_same_cause((one, other): (&AlertKey, &AlertKey)) -> bool {
-    one.topic == other.topic && one.guest == other.guest
-}
-
-fn is_use(cause: &AlertKey) -> bool {
-    cause.topic == AlertTopic::Blocked(BlockCode::GuestInUse)
-}
-
-fn is_intended_wait(cause: &AlertKey) -> bool {
-    BlockCode::from(cause.topic.code()).has(Flag::IntendedWait)
-}
-
-/// Whether `cause` explains why its host stays on.
-fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
-    use BlockCode::*;
-    // A problem with the proof `HostOff` stays listed until the host is off, even after the owner
-    // has mended it. So it counts only while it was found recently, or it would hide the next
-    // obstacle.
-    if cause.proof == Proof::HostOff && now < cause.last_found + RECOVERY_GRACE {
-        return true;
+impl Pair<'_> {
+    fn has_same_host(&self) -> bool {
+        let host = &self.warning.problem.host;
+        host.is_some() && *host == self.symptom.problem.host
     }
-    match cause.problem.code {
+
+    /// Whether the warning has this code, and is sent. An owner who has accepted a problem is still
+    /// told of what follows from it.
+    fn is_sent(&self, code: &BlockCode) -> bool {
+        self.warning.problem.code == *code && !self.warning.problem.accepted
+    }
+}
+
+fn stops_everything(pair: &Pair<'_>) -> bool {
+    let code = &pair.warning.problem.code;
+    code.blocks_all() || matches!(code, NoQuorum | Trouble)
+}
+
+fn stops_power_offs(pair: &Pair<'_>) -> bool {
+    stops_everything(pair) || pair.warning.problem.code.stops_all_power_offs()
+}
+
+/// Without a quorum no host becomes ready, and no guest starts.
+fn lacks_quorum(pair: &Pair<'_>) -> bool {
+    pair.is_sent(&NoQuorum)
+}
+
+/// A rescue that names a host has a remedy of its own.
+fn lacks_quorum_for_rescue(pair: &Pair<'_>) -> bool {
+    lacks_quorum(pair) && pair.symptom.problem.host.is_none()
+}
+
+fn has_host_down(pair: &Pair<'_>) -> bool {
+    pair.has_same_host() && matches!(pair.warning.proof, Proof::HostBack | Proof::HostReady)
+}
+
+fn reports_host_down(pair: &Pair<'_>) -> bool {
+    has_host_down(pair) && !pair.warning.problem.accepted
+}
+
+fn has_plug_off(pair: &Pair<'_>) -> bool {
+    pair.has_same_host() && pair.warning.problem.code == PlugOff
+}
+
+fn is_loss_of_host(pair: &Pair<'_>) -> bool {
+    pair.has_same_host() && pair.is_sent(&HostLost)
+}
+
+fn is_loss_behind_wake(pair: &Pair<'_>) -> bool {
+    pair.symptom.wake_fault == Some(WakeFault::HostLost) && is_loss_of_host(pair)
+}
+
+fn is_failed_wake(pair: &Pair<'_>) -> bool {
+    pair.has_same_host() && matches!(pair.warning.problem.code, NotSent | WakeFailing)
+}
+
+fn lacks_sender(pair: &Pair<'_>) -> bool {
+    let Pair { warning, symptom, .. } = pair;
+    let has_no_sender = |tracked: &Tracked| tracked.wake_fault == Some(WakeFault::NoSender);
+    pair.has_same_host()
+        && has_no_sender(symptom)
+        && warning.is_open()
+        && !warning.problem.accepted
+        && (has_no_sender(warning) || warning.problem.code == NoSender)
+}
+
+/// One explanation is enough for each drain.
+fn is_of_same_drain(pair: &Pair<'_>) -> bool {
+    pair.has_same_host() && pair.is_sent(&StartedInDrain)
+}
+
+fn is_same_stop(Pair { warning, symptom, .. }: &Pair<'_>) -> bool {
+    let is_about_stop = warning.proof == Proof::GuestRuns
+        || matches!(warning.problem.code, NeedsCircle | NeedsUnknown);
+    is_about_stop && warning.problem.guest == symptom.problem.guest
+}
+
+fn has_foreseen_loss(pair: &Pair<'_>) -> bool {
+    let warning = &pair.warning.problem;
+    warning.code == BackupMissed
+        && warning.part == pair.symptom.problem.part
+        && (pair.has_same_host() || warning.host.is_none())
+}
+
+/// The failure has already named the stopped guest that the job needs.
+fn names_stopped_guest(pair: &Pair<'_>) -> bool {
+    let (warning, symptom) = (&pair.warning.problem, &pair.symptom.problem);
+    warning.code == BackupLost
+        && warning.part == symptom.part
+        && warning.guest.is_some()
+        && warning.guest == symptom.guest
+}
+
+fn names_same_cause(pair: &Pair<'_>) -> bool {
+    let causes = pair.warning.cause.as_ref().zip(pair.symptom.cause.as_ref());
+    pair.has_same_host() && causes.is_some_and(|(one, other)| is_same_cause(one, other))
+}
+
+fn keeps_host_on(pair: &Pair<'_>) -> bool {
+    let Pair { warning, now, .. } = *pair;
+    // Such a warning stays listed until the host is off, even after the owner has mended it. So it
+    // counts only while it was found recently, or it would hide the next obstacle.
+    let is_recent_obstacle =
+        warning.proof.awaits_sleep() && now < warning.last_found + RECOVERY_GRACE;
+    let keeps_on = match warning.problem.code {
         Unproven => true,
         // A guest that is never idle must not hide an obstacle that comes later.
-        StaysOnDaily => cause.is_found && !cause.cause.as_ref().is_some_and(is_intended_wait),
+        StaysOnDaily => warning.is_found() && !warning.cause.as_ref().is_some_and(is_intended_wait),
         NoSender | SleepUndone | BackupsUnseen | OutageHeld | RightMissing | BackupStuck => {
-            cause.is_found
+            warning.is_found()
         }
         _ => false,
-    }
+    };
+    pair.has_same_host() && (is_recent_obstacle || keeps_on)
+}
+
+/// Whether the warning is already about the cause of missed sleeps. That cause is not found while
+/// the host is wanted, which is when a sleep may turn out to be missed.
+fn covers_missed_sleeps(pair: &Pair<'_>) -> bool {
+    let warning = &pair.warning.problem;
+    let is_about = |cause: &ProblemKey| {
+        if cause.code == GuestInUse {
+            return warning.code == SignalUnread && warning.guest == cause.guest;
+        }
+        // Such a warning is raised again by itself when its cause changes.
+        let is_about_a_block = pair.warning.proof.awaits_sleep() && !is_intended_wait(cause);
+        is_about_a_block || is_same_cause(&warning.key(), cause)
+    };
+    pair.has_same_host()
+        && (warning.code == StaysOnDaily || pair.symptom.cause.as_ref().is_some_and(is_about))
+}
+
+/// A block that is only worth a remark is no news once a warning has quoted it.
+fn quotes_remark(pair: &Pair<'_>) -> bool {
+    let remark = &pair.symptom.problem;
+    let is_quoted = || {
+        let is_obstacle = remark.code.keeps_on() || remark.code.is_lasting();
+        (pair.warning.problem.code == OutageHeld && is_obstacle)
+            || pair.warning.cause == Some(remark.key())
+    };
+    remark.severity == Severity::Remark && pair.has_same_host() && is_quoted()
+}
+
+fn is_same_cause(one: &ProblemKey, other: &ProblemKey) -> bool {
+    one.code == other.code && one.guest == other.guest
+}
+
+fn is_intended_wait(cause: &ProblemKey) -> bool {
+    cause.code.has(Flag::IntendedWait)
 }

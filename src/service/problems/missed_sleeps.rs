@@ -4,10 +4,11 @@
 //!
 //! [`demand`] says what keeps a host on in one turn, and [`nights`] counts the sleeps that it has
 //! missed. [`loads`] remembers the load of guests, [`pattern`] judges it, and [`remedy`] words
-//! the warning. [`daily_losses`] reports hours that are lost without
-//! a missed sleep. No decision about power depends on any of this.
+//! the warning. [`daily_losses`] reports hours that are lost without a missed sleep, and [`days`]
+//! counts such days. No decision about power depends on any of this.
 
 mod daily_losses;
+mod days;
 mod demand;
 mod loads;
 mod nights;
@@ -17,6 +18,8 @@ mod remedy;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+pub(super) use days::Trigger;
+use days::{DaysInARow, LostTime};
 use jiff::Timestamp;
 use loads::{JudgedLoad, LoadHistory};
 use nights::{HostNights, Turn};
@@ -25,10 +28,11 @@ use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
 use spot_planner::facts::usage::activity;
 use spot_planner::facts::{Facts, blocked};
-use spot_planner::status::{HostView, Problem};
+use spot_planner::status::{HostView, ProblemKey};
 
 use super::outcomes::Outcomes;
-use crate::alerts::{Alert, AlertKey, AlertTopic, block_alert};
+use super::tracked::Tracked;
+use crate::alerts::{Alert, block_alert};
 
 /// If hosts were not followed for longer than this, nobody knows how their present night has gone.
 const LONGEST_GAP: Duration = Duration::from_hours(2);
@@ -40,27 +44,31 @@ const LONG_IDLE: Duration = Duration::from_hours(2);
 #[serde(default)]
 pub(super) struct SleepRecords {
     hosts: BTreeMap<HostName, HostNights>,
+    days: DaysInARow,
+}
+
+impl SleepRecords {
+    pub fn revision(&self) -> Revision {
+        Revision(self.hosts.values().map(HostNights::revision).collect(), self.days.clone())
+    }
 }
 
 /// What of [`SleepRecords`] is worth a write to the journal when it changes.
 #[derive(Default, PartialEq)]
-pub(super) struct Revision(Vec<nights::Revision>);
+pub(super) struct Revision(Vec<nights::Revision>, DaysInARow);
 
 #[derive(Default)]
 pub(super) struct MissedSleeps {
     pub records: SleepRecords,
     loads: LoadHistory,
+    lost_today: BTreeMap<(Trigger, HostName), LostTime>,
     followed_at: Option<Timestamp>,
 }
 
 impl MissedSleeps {
     /// Goes on from the `records` of a service that was last `alive` at that time.
     pub fn resumed(records: SleepRecords, alive: Option<Timestamp>) -> MissedSleeps {
-        MissedSleeps { records, loads: LoadHistory::default(), followed_at: alive }
-    }
-
-    pub fn revision(&self) -> Revision {
-        Revision(self.records.hosts.values().map(HostNights::revision).collect())
+        MissedSleeps { records, followed_at: alive, ..MissedSleeps::default() }
     }
 
     /// Follows one turn of an armed service, and returns the warnings about missed sleeps.
@@ -90,11 +98,9 @@ impl MissedSleeps {
                 block = block.remedy(explained.remedy);
             }
 
-            let cause = AlertKey {
-                topic: AlertTopic::Blocked(nights::block_code(explained.cause)),
-                host: Some(host.to_string()),
-                guest: explained.cause.guest.map(|guest| guest.to_string()),
-                part: None,
+            let cause = ProblemKey {
+                guest: explained.cause.guest,
+                ..ProblemKey::of_host(nights::block_code(explained.cause), host)
             };
             let alert = block_alert(&(&block).into(), status)?;
             Some(Alert { cause: Some(cause), details: explained.details, ..alert })
@@ -140,11 +146,36 @@ impl MissedSleeps {
         }
     }
 
-    /// Whether `problem` is a `stays_on_daily`, and its host has slept on time after `since`.
-    pub fn has_solved(&self, problem: &Problem, since: Timestamp) -> bool {
-        let nights = problem.host.as_ref().and_then(|host| self.records.hosts.get(host));
+    /// Counts one turn, and returns whether `host` is losing time on yet another day in a row.
+    pub fn loses_time_daily(
+        &mut self,
+        trigger: Trigger,
+        host: &HostName,
+        is_losing: bool,
+        outcomes: &Outcomes<'_>,
+    ) -> bool {
+        let (now, today) = (outcomes.status.at, outcomes.today());
+        let days = &mut self.records.days;
+        days.end_broken_row(trigger, host, today);
+
+        let lost = self.lost_today.entry((trigger, host.clone())).or_default();
+        lost.follow(is_losing, now, today) && days.count(trigger, host, today) && lost.is_to_blame()
+    }
+
+    /// Counts a turn in which only an idle guest keeps `host` on, and returns whether that has
+    /// happened on several days in a row.
+    pub fn has_idle_guest_daily(&mut self, host: &HostName, outcomes: &Outcomes<'_>) -> bool {
+        self.records.days.count(Trigger::IdleGuest, host, outcomes.today())
+    }
+
+    /// Whether this is a `stays_on_daily`, and its host has slept on time since it was last found.
+    /// A wait for guests may come at another hour, so it also takes a whole day without one.
+    pub fn has_solved(&self, Tracked { problem, last_found, .. }: &Tracked) -> bool {
+        let Some(host) = &problem.host else { return false };
+        let SleepRecords { hosts, days } = &self.records;
         problem.code == BlockCode::StaysOnDaily
-            && nights.is_some_and(|nights| nights.slept_on_time() > Some(since))
+            && hosts.get(host).is_some_and(|nights| nights.slept_on_time() > Some(*last_found))
+            && !days.are_enough(Trigger::GuestsInUse, host)
     }
 }
 

@@ -1,8 +1,10 @@
-//! What a turn has led to, as the detectors of symptoms and of missed sleeps read it.
+//! What a turn has led to, as the detectors read it.
 
 use std::cell::OnceCell;
 use std::time::Duration;
 
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 use spot_messages::StateCode;
 use spot_messages::problems::Flag;
 use spot_model::{Observation, Vmid};
@@ -12,7 +14,7 @@ use spot_planner::plan::Plan;
 use spot_planner::status::{GuestView, HostView, OtherwiseCode, Status};
 use spot_policy::Policy;
 
-/// What a turn of an armed service has led to.
+/// What a turn under a policy has led to.
 pub(super) struct Outcomes<'a> {
     pub status: &'a Status,
     pub policy: &'a Policy,
@@ -26,6 +28,11 @@ impl<'a> Outcomes<'a> {
     /// Working out the facts takes time, and most turns do not need them.
     pub fn facts(&self) -> &Facts<'a> {
         self.facts.get_or_init(|| Facts::new(self.policy, self.seen, self.ledger, self.status.at))
+    }
+
+    /// The date in the time zone of the policy.
+    pub fn today(&self) -> Date {
+        self.policy.zone().unwrap_or(&TimeZone::UTC).to_datetime(self.status.at).date()
     }
 
     /// How long a sleep waits for `guest` while it is in use, if its rule sets `in_use.at_most`.

@@ -7,12 +7,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
-use spot_model::HostName;
+use spot_model::{HostName, Observation};
 use spot_planner::facts::Facts;
 use spot_planner::facts::priority::outage;
 use spot_planner::ledger::{HostRecord, Ledger, Presence};
 use spot_planner::plan::Plan;
 use spot_planner::status::Status;
+use spot_policy::Policy;
 
 use crate::alerts::is_news;
 
@@ -42,7 +43,23 @@ enum Stage {
 
 impl PowerCutWatch {
     /// Follows one turn, whose `status` has its problems already.
-    pub(super) fn follow(&mut self, facts: &Facts<'_>, plan: &Plan, status: &Status) {
+    pub(super) fn follow(
+        &mut self,
+        policy: Option<&Policy>,
+        seen: &Observation,
+        ledger: &Ledger,
+        plan: &Plan,
+        status: &mut Status,
+    ) {
+        if let Some(policy) = policy
+            && self.applies(ledger)
+        {
+            self.advance(&Facts::new(policy, seen, ledger, status.at), plan, status);
+        }
+        self.write_into(status);
+    }
+
+    fn advance(&mut self, facts: &Facts<'_>, plan: &Plan, status: &Status) {
         if self.has_new_loss(facts.ledger) {
             *self =
                 PowerCutWatch { last_loss: last_loss(facts.ledger), stage: Stage::AwaitingHosts };
@@ -69,7 +86,7 @@ impl PowerCutWatch {
     }
 
     /// Marks the hosts that are on, for as long as the recovery from a power cut is news.
-    pub(super) fn write_into(&self, status: &mut Status) {
+    fn write_into(&self, status: &mut Status) {
         if let Stage::Recovered { power_back, at } = self.stage
             && is_news(at, status)
         {

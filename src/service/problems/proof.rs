@@ -4,33 +4,24 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::problems::Proof;
+use spot_messages::problems::{Flag, Proof};
 use spot_messages::{BlockCode, ModeCode, ReasonCode, StateCode};
 use spot_model::{Observation, Question, Vmid};
-use spot_planner::facts::Facts;
-use spot_planner::ledger::Ledger;
-use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
-use spot_policy::{GuestRule, Policy};
+use spot_planner::status::{
+    DoorState, DoorView, GuestView, HostView, Problem, ProblemKey, RunCode, Status,
+};
+use spot_policy::GuestRule;
 
-use super::outcomes::{is_kept_on_by_policy, is_ready};
-use super::{TrackedProblem, host_of};
+use super::outcomes::{Outcomes, is_kept_on_by_policy, is_ready};
+use super::tracked::{Ending, Tracked};
 
 /// A count or a single event stays on the list for this long after it last occurred.
 const EVENT_RETENTION: Duration = Duration::from_hours(7 * 24);
 /// If the forecast of a missed backup has ended because it came true, that is known by this time.
 const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(5);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ending {
-    /// What had failed was seen to work again.
-    Solved,
-    /// The host or guest is gone, the owner has chosen this state, or the problem is long past. No
-    /// all-clear is sent.
-    Dropped,
-}
-
-/// The proof for a problem that is found in this status.
-pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
+/// The proof for a problem that is found in this status, and names this `cause`.
+pub(super) fn required(problem: &Problem, cause: Option<&ProblemKey>, status: &Status) -> Proof {
     let host = host_of(problem, status);
     let should_be_off = host.is_some_and(HostView::should_be_off);
     let runs =
@@ -39,6 +30,11 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
     let guest_waits = problem.code == BlockCode::GuestWaits;
 
     let proof = match problem.code.definition().proof {
+        Proof::HostOff
+            if cause.and_then(|cause| cause.guest).is_some_and(|guest| stays(guest, status)) =>
+        {
+            Proof::GuestMayLeave
+        }
         Proof::CardWorks if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
         // If the guest already runs, or the door is already open, while the problem is found,
         // seeing that again cannot show that the problem is over.
@@ -57,14 +53,29 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
     }
 }
 
+/// Whether this status would show the problem if it were still there.
+pub(super) fn is_looked_for(Tracked { problem, proof, .. }: &Tracked, status: &Status) -> bool {
+    if problem.code.has(Flag::Local) {
+        return true;
+    }
+
+    // A turn in which nothing may be done does not look for most problems.
+    let is_halted =
+        status.trouble.is_some() || status.holds.iter().any(|block| block.code.blocks_all());
+    let is_checked_anyway = problem.fault
+        || problem.code.blocks_all()
+        || (*proof == Proof::VotesSuffice && status.quorate == Some(true));
+    status.is_complete() && (!is_halted || is_checked_anyway)
+}
+
 /// How a problem ends that a complete observation no longer shows; `None` while it stays.
 pub(super) fn ending(
     proof: Proof,
-    tracked: &TrackedProblem,
+    tracked: &Tracked,
     status: &Status,
     stopped: &[GuestView],
 ) -> Option<Ending> {
-    let TrackedProblem { problem, last_found, .. } = tracked;
+    let Tracked { problem, last_found, .. } = tracked;
     let host = host_of(problem, status);
     let vmid = if is_about_guest_of_door(proof, problem) {
         let Some(door) = door_of(problem, status) else { return Some(Ending::Dropped) };
@@ -164,7 +175,7 @@ fn verdict(
                 || (problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep)),
         },
         // A reboot does not show that the host can sleep: what kept it on comes back with it.
-        Proof::HostOff => Verdict {
+        Proof::HostOff | Proof::GuestMayLeave => Verdict {
             is_solved: is_in(StateCode::Off) && host.is_some_and(|host| !host.may_be_rebooting),
             is_dropped: is_set_aside
                 || is_long_past
@@ -266,19 +277,37 @@ pub(super) fn guest_with_unread_signal(problem: &Problem) -> Option<Vmid> {
 }
 
 /// Whether every signal in the rule of a guest has a value that its condition can be judged by.
-pub(super) fn signals_are_read(
-    guest: Vmid,
-    policy: &Policy,
-    seen: &Observation,
-    ledger: &Ledger,
-) -> bool {
-    let facts = Facts::new(policy, seen, ledger, seen.at.civil);
-    let rule = facts.guest(guest).and_then(|guest| guest.rule);
+pub(super) fn signals_are_read(guest: Vmid, outcomes: &Outcomes<'_>) -> bool {
+    let rule = outcomes.facts().guest(guest).and_then(|guest| guest.rule);
     rule.into_iter().flat_map(GuestRule::conditions).all(|condition| {
-        let Some(signal) = seen.signals.get(&condition.signal) else { return false };
+        let Some(signal) = outcomes.seen.signals.get(&condition.signal) else { return false };
         signal.fault.is_none()
             && signal.last.as_ref().is_some_and(|(value, _)| condition.holds(value).is_some())
     })
+}
+
+/// The guest that cannot leave, if that is why the host of this problem stays on.
+pub(super) fn immobile_guest(tracked: &Tracked) -> Option<Vmid> {
+    let guest = tracked.cause.as_ref()?.guest;
+    if tracked.proof == Proof::GuestMayLeave { guest } else { None }
+}
+
+/// Whether a guest that could not leave is deleted, or is known to be no obstacle any more. Only one
+/// that runs and whose configuration is known has a forecast.
+pub(super) fn lets_host_sleep(vmid: Vmid, outcomes: &Outcomes<'_>) -> bool {
+    outcomes.facts().guest(vmid).is_none_or(|guest| {
+        guest.phase.is_running()
+            && guest.facts(outcomes.seen).is_some()
+            && !stays(vmid, outcomes.status)
+    })
+}
+
+fn stays(guest: Vmid, status: &Status) -> bool {
+    status.forecasts.iter().any(|forecast| forecast.guest == guest && forecast.stays)
+}
+
+pub(super) fn host_of<'a>(problem: &Problem, status: &'a Status) -> Option<&'a HostView> {
+    status.hosts.iter().find(|host| problem.host.as_ref() == Some(&host.name))
 }
 
 fn guest_of<'a>(problem: &Problem, guests: &'a [GuestView]) -> Option<&'a GuestView> {

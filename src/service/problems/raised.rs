@@ -5,49 +5,47 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use spot_model::Moment;
 use spot_planner::ledger::Entry;
-use spot_planner::status::Problem;
+use spot_planner::status::{Problem, ProblemKey};
 use tracing::Span;
 
-use super::ProblemList;
-use crate::alerts::AlertKey;
+use super::tracker::Tracker;
 use crate::entry_log;
 use crate::journal::JournalStore;
 
 /// When each problem was last raised.
-type RaisedTimes = BTreeMap<AlertKey, Timestamp>;
+type RaisedTimes = BTreeMap<ProblemKey, Timestamp>;
 
-impl ProblemList {
-    pub(super) fn raised_times(&self) -> RaisedTimes {
-        self.tracked
-            .iter()
-            .filter_map(|(key, tracked)| Some((key.clone(), tracked.problem.raised?)))
-            .collect()
+pub(super) fn times(tracker: &Tracker) -> RaisedTimes {
+    tracker
+        .tracked
+        .iter()
+        .filter_map(|(key, tracked)| Some((key.clone(), tracked.problem.raised?)))
+        .collect()
+}
+
+/// Journals the problems that have been raised since `before` was taken.
+pub(super) fn record(
+    tracker: &Tracker,
+    before: &RaisedTimes,
+    store: &mut JournalStore,
+    now: Moment,
+) {
+    let entries: Vec<Entry> = tracker
+        .tracked
+        .iter()
+        .filter(|(key, tracked)| {
+            tracked.problem.raised.is_some_and(|raised| before.get(*key) != Some(&raised))
+        })
+        .map(|(_, tracked)| entry_for(&tracked.problem))
+        .collect();
+    if entries.is_empty() {
+        return;
     }
 
-    /// Journals the problems that have been raised since `before` was taken.
-    pub(super) fn record_raised(
-        &self,
-        before: &RaisedTimes,
-        store: &mut JournalStore,
-        now: Moment,
-    ) {
-        let entries: Vec<Entry> = self
-            .tracked
-            .iter()
-            .filter(|(key, tracked)| {
-                tracked.problem.raised.is_some_and(|raised| before.get(*key) != Some(&raised))
-            })
-            .map(|(_, tracked)| entry_for(&tracked.problem))
-            .collect();
-        if entries.is_empty() {
-            return;
-        }
-
-        // Entries are logged once they are written. A problem must reach the log in any case.
-        if store.record(now, &entries).is_err() {
-            for entry in &entries {
-                entry_log::write(entry, &entry.to_string(), &Span::none());
-            }
+    // Entries are logged once they are written. A problem must reach the log in any case.
+    if store.record(now, &entries).is_err() {
+        for entry in &entries {
+            entry_log::write(entry, &entry.to_string(), &Span::none());
         }
     }
 }

@@ -6,13 +6,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
-use spot_planner::status::Problem;
-
-use crate::alerts::{AlertKey, AlertTopic};
+use spot_planner::status::{Problem, ProblemKey};
 
 /// A new cause is reported once it has lasted this long. A host whose last obstacle was removed is
 /// off sooner.
-const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
+pub(super) const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
 /// Further causes are named only in the weekly message.
 const CAUSES_AT_MOST: usize = 4;
 
@@ -24,6 +22,9 @@ pub(super) struct ReportedCauses {
     /// been unreported ones.
     #[serde(skip)]
     unreported: Option<(String, Timestamp)>,
+    /// Since when a `stays_on` that is not raised yet has had its present cause.
+    #[serde(skip)]
+    present_since: Option<Timestamp>,
 }
 
 impl ReportedCauses {
@@ -31,7 +32,7 @@ impl ReportedCauses {
     pub(super) fn has_new_cause(
         &mut self,
         problem: &Problem,
-        cause: Option<&AlertKey>,
+        cause: Option<&ProblemKey>,
         now: Timestamp,
     ) -> bool {
         if !matches!(problem.code, BlockCode::StaysOn | BlockCode::StaysOnDaily) {
@@ -41,17 +42,19 @@ impl ReportedCauses {
         // The remedies for a use and for a lack of room have measured figures, which differ from
         // night to night.
         let remedy = match cause {
-            Some(AlertKey { topic: AlertTopic::Blocked(BlockCode::GuestInUse), guest, .. }) => {
-                format!("the use of {}", guest.as_deref().unwrap_or("the host"))
+            Some(ProblemKey { code: BlockCode::GuestInUse, guest, .. }) => match guest {
+                Some(guest) => format!("the use of {guest}"),
+                None => "the use of the host".to_owned(),
+            },
+            Some(ProblemKey { code: BlockCode::GuestStays, guest: None, .. }) => {
+                "a lack of room".to_owned()
             }
-            Some(AlertKey {
-                topic: AlertTopic::Blocked(BlockCode::GuestStays),
-                guest: None,
-                ..
-            }) => "a lack of room".to_owned(),
             Some(_) | None => problem.remedy.to_string(),
         };
         if problem.raised.is_none() {
+            if problem.code == BlockCode::StaysOn && !self.remedies.contains(&remedy) {
+                self.present_since = Some(now);
+            }
             self.remedies = vec![remedy];
             return false;
         }
@@ -70,6 +73,10 @@ impl ReportedCauses {
 
         self.remedies.push(remedy);
         true
+    }
+
+    pub(super) fn present_since(&self) -> Option<Timestamp> {
+        self.present_since
     }
 
     /// The problem was not found in this turn, so a new cause has not lasted.

@@ -4,17 +4,15 @@
 
 use std::time::Duration;
 
-use jiff::tz::TimeZone;
 use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode};
 use spot_model::{HostName, ObservedTask, TaskKind, Vmid};
-use spot_planner::facts::{Blocked, blocked};
+use spot_planner::facts::{Blocked, Nuance, blocked};
 use spot_planner::ledger::Wants;
 use spot_planner::reasons::{GuestScope, Reason};
 use spot_planner::status::{BlockView, HostView};
 
-use super::counts::{DailyLoss, SymptomCounts};
-use super::missed_sleeps::MissedSleeps;
+use super::missed_sleeps::{MissedSleeps, Trigger};
 use super::outcomes::{Outcomes, is_kept_on_by_policy, is_ready};
 use crate::alerts::{Alert, block_alert};
 
@@ -31,17 +29,17 @@ const SLEEPLESS_FOR: Duration = Duration::from_hours(72);
 const POSSIBLE_USE_LASTS: Duration = Duration::from_hours(24);
 
 impl Outcomes<'_> {
-    pub fn symptoms(&self, counts: &mut SymptomCounts, sleeps: &mut MissedSleeps) -> Vec<Alert> {
+    pub fn symptoms(&self, sleeps: &mut MissedSleeps) -> Vec<Alert> {
         let missed_sleeps = sleeps.follow(self);
 
         let mut found = Vec::new();
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
-            found.extend(sleeps.daily_loss(self, host, counts));
-            found.extend(self.stays_on(host, counts, sleeps));
+            found.extend(sleeps.daily_loss(self, host));
+            found.extend(self.stays_on(host, sleeps));
             found.extend(self.kept_on_by_possible_use(host));
             found.extend(self.stuck_backup(host));
-            found.extend(self.kept_on_by_idle_guest(host, counts));
+            found.extend(self.kept_on_by_idle_guest(host, sleeps));
         }
         found.extend(
             self.plan
@@ -50,9 +48,6 @@ impl Outcomes<'_> {
                 .iter()
                 .filter_map(|(guest, host)| self.guest_down(*guest, host)),
         );
-        for (door, guest) in counts.doors_woken_in_vain(self.status, self.ledger) {
-            found.extend(self.alert(blocked!("door_unused", door, guest), None));
-        }
 
         // An hour that is lost every day is the same problem, of which the missed sleeps say more.
         found.retain(|alert| missed_sleeps.iter().all(|missed| missed.key != alert.key));
@@ -87,12 +82,7 @@ impl Outcomes<'_> {
         self.alert(blocked!("guest_waits/down", guest, host, cause = quoted(block)), block)
     }
 
-    fn stays_on(
-        &self,
-        view: &HostView,
-        counts: &mut SymptomCounts,
-        sleeps: &mut MissedSleeps,
-    ) -> Vec<Alert> {
+    fn stays_on(&self, view: &HostView, sleeps: &mut MissedSleeps) -> Vec<Alert> {
         let host = &view.name;
         let stuck =
             self.plan.reports.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
@@ -102,10 +92,8 @@ impl Outcomes<'_> {
         let is_leaving = view.stage == StageCode::Draining && view.holds.is_empty();
         // Somebody may also work late in a console, every day.
         let may_be_routine = is_leaving || view.holds.iter().any(is_console);
-        let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let is_losing = is_wasted && !may_be_routine;
-        let is_daily =
-            counts.loses_hours_daily(DailyLoss::Blocked, host, is_losing, self.status.at, &zone);
+        let is_daily = sleeps.loses_time_daily(Trigger::Blocked, host, is_losing, self);
         if !is_wasted {
             return Vec::new();
         }
@@ -150,7 +138,7 @@ impl Outcomes<'_> {
 
         let symptom =
             blocked!("stays_on/possible_use", host = view.name, cause = quoted(Some(block)));
-        let alert = self.alert(symptom.part(&Blocked::POSSIBLE_USE), Some(block))?;
+        let alert = self.alert(symptom.nuance(Nuance::PossibleUse), Some(block))?;
         Some(Alert { after: POSSIBLE_USE_LASTS, ..alert })
     }
 
@@ -174,7 +162,7 @@ impl Outcomes<'_> {
 
     /// A host that never sleeps, because something starts a guest every day. Each start gives the
     /// host a reason to be on, so it never counts as one that should be off.
-    fn kept_on_by_idle_guest(&self, view: &HostView, counts: &mut SymptomCounts) -> Option<Alert> {
+    fn kept_on_by_idle_guest(&self, view: &HostView, sleeps: &mut MissedSleeps) -> Option<Alert> {
         let host = &view.name;
         // A guest in use gives its host a reason with another code.
         let started_guest = |reason: &Reason| match reason.guests {
@@ -188,8 +176,7 @@ impl Outcomes<'_> {
             return None;
         }
 
-        let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
-        let is_daily = counts.is_kept_on_daily(host, zone.to_datetime(self.status.at).date());
+        let is_daily = sleeps.has_idle_guest_daily(host, self);
         let came_up = self.ledger.host(host).came_up?;
         if !is_daily || self.status.at < came_up + SLEEPLESS_FOR {
             return None;
@@ -212,7 +199,7 @@ impl Outcomes<'_> {
 
     /// Whether the owner wants a power-off to wait for `block`.
     fn is_intended_wait(&self, host: &HostView, block: &BlockView) -> bool {
-        if block.part.as_deref() == Some(Blocked::UNREAD) || is_console(block) {
+        if block.nuance == Some(Nuance::Unread) || is_console(block) {
             return false;
         }
         block.code.has(Flag::IntendedWait)
@@ -246,7 +233,7 @@ fn is_left_to_user(host: &HostView, block: &BlockView) -> bool {
 
 /// Unlike other tasks, a console or a login does not end by itself, and may have been forgotten.
 fn is_console(block: &BlockView) -> bool {
-    block.code == BlockCode::TaskRunning && block.part.as_deref() == Some(Blocked::CONSOLE)
+    block.code == BlockCode::TaskRunning && block.nuance == Some(Nuance::Console)
 }
 
 fn quoted(cause: Option<&BlockView>) -> String {

@@ -93,12 +93,10 @@ impl Fixture {
         for _ in 0..30 {
             self.service.backend.pass(60);
             let published = self.service.turn(Inbox::default()).await.published;
-            let raised =
-                published.status.problems.iter().filter(|problem| problem.raised.is_some());
-            let mut alerts = crate::alerts::events(&published.status, start().civil);
-            alerts.extend(raised.map(crate::alerts::Alert::from));
-            alerts.retain(|alert| alert.key.host.as_deref() == Some("host3"));
-            codes.extend(alerts.iter().map(|alert| alert.key.topic.code().to_owned()));
+            let open = published.status.tracked.iter().filter(|(problem, phase)| {
+                *phase == spot_planner::status::Phase::Open && problem.host == Some("host3".into())
+            });
+            codes.extend(open.map(|(problem, _)| problem.code.to_string()));
         }
         codes.into_iter().collect()
     }

@@ -25,6 +25,23 @@ async fn a_door_that_cannot_listen_is_a_warning_after_ten_minutes_and_until_it_c
 }
 
 #[tokio::test]
+async fn a_port_for_knocks_that_is_taken_is_a_warning_until_it_is_free() {
+    let mut home = Fixture::started(Mode::Act).await;
+    let published = home.service.published();
+    let is_deaf = |problem: &Problem| problem.code == BlockCode::KnockDeaf;
+
+    home.service.listen_error().send_replace(Some("port 9 is in use".into()));
+    for (seconds, is_listed) in [(0, false), (600, true)] {
+        home.later(seconds).await;
+        assert_eq!(published.borrow().status.warnings().any(is_deaf), is_listed, "{seconds} s");
+    }
+
+    home.service.listen_error().send_replace(None);
+    home.later(30).await;
+    assert!(published.borrow().status.solved.iter().any(is_deaf));
+}
+
+#[tokio::test]
 async fn repeated_crashes_are_a_fault_until_the_service_has_run_for_an_hour() {
     let is_crashing = |home: &Fixture| {
         let problems = home.service.published().borrow().status.problems.clone();

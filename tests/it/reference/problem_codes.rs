@@ -165,15 +165,13 @@ pub fn page() -> String {
 
     let mut page = INTRODUCTION.to_owned();
     for (severity, heading, columns) in sections {
-        let mut rows: Vec<_> =
-            BlockCode::KNOWN.iter().filter_map(|code| row(code, severity)).collect();
+        let mut rows: Vec<_> = BlockCode::shown().filter_map(|code| row(code, severity)).collect();
         rows.sort();
         page += &format!("\n## {heading}\n\n{columns}\n{}", rows.concat());
     }
     page += "\nA refusal of the [safety check](../safety.md) also becomes a remark after a day, with its own code.\n";
 
-    let silent: Vec<_> = BlockCode::KNOWN
-        .iter()
+    let silent: Vec<_> = BlockCode::shown()
         .filter(|code| code.definition().alert.is_none())
         .map(|code| format!("| `{}` | {} |\n", code.as_str(), message(code)))
         .collect();

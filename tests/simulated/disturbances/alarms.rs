@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use spot_model::HostName;
 use spot_model::request::Request;
-use spot_service::alerts::{Alert, Severity};
+use spot_planner::status::{Problem, Severity};
 use spot_sim::Phase as Power;
 
 use crate::failure::{Failure, FailureKind, UNLOCK_COMMAND};
@@ -79,7 +79,7 @@ impl Aftermath<'_> {
     /// that came up later has shown: which host is lost, and that it has taken the quorum with it.
     fn explains_silence_later(&self) -> bool {
         let alarms = self.alarms();
-        let mut codes = alarms.iter().map(|(_, alert)| alert.key.topic.code());
+        let mut codes = alarms.iter().map(|(_, alert)| alert.code.as_str());
         codes.next() == Some("unseen")
             && codes.all(|code| matches!(code, "host_lost" | "no_quorum"))
     }
@@ -103,10 +103,10 @@ impl Aftermath<'_> {
     }
 
     /// The additional warnings, but for those about a further harm that the failure has done.
-    fn alarms(&self) -> Vec<(Duration, &Alert)> {
+    fn alarms(&self) -> Vec<(Duration, &Problem)> {
         let mut alarms = additional_warnings(self.with, self.without);
         alarms.retain(|(at, alert)| {
-            let code = alert.key.topic.code();
+            let code = alert.code.as_str();
             let is_about_lost_backup =
                 FAILED_BACKUP_CODES.contains(&code) && !self.with.lost_backups(1).is_empty();
             let is_about_later_wake = code == "wake_failing" && self.has_new_reason(alert, *at);
@@ -124,7 +124,7 @@ impl Aftermath<'_> {
 
     /// Whether a window, a backup or a request has called for the dead host of `alert` since it was
     /// first awaited, and before `sent`.
-    fn has_new_reason(&self, alert: &Alert, sent: Duration) -> bool {
+    fn has_new_reason(&self, alert: &Problem, sent: Duration) -> bool {
         let (FailureKind::DeadAfterPowerCut(host) | FailureKind::Hang(host)) = self.failure.kind
         else {
             return false;
@@ -134,7 +134,7 @@ impl Aftermath<'_> {
         let since = self.failure.period.start..sent;
         let mut requests = self.failure.home.uses.iter().filter_map(|used| used.request.as_ref());
         let is_opening = |opens: Duration| overlap(&(opens - WOKEN_AHEAD..opens), &since);
-        alert.key.host.as_deref() == Some(host)
+        alert.host == Some(host.into())
             && (requests.any(|(at, _)| since.contains(at))
                 || [time(0, 17, 0), time(1, 2, 0)].into_iter().any(is_opening))
     }
@@ -224,7 +224,7 @@ impl Aftermath<'_> {
         let is_hit = overlap(&(start..end + RECOVERED_WITHIN), &self.without.backup_period(1));
         let is_reported = additional_warnings(self.with, self.without)
             .iter()
-            .any(|(_, alert)| alert.key.topic.code() != "goes_off");
+            .any(|(_, alert)| alert.code.as_str() != "goes_off");
         (!is_hit || !is_reported).then(|| format!("lost backup: {lost:?}"))
     }
 }

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
+use spot_messages::BlockCode;
 use spot_model::Vmid;
-use spot_service::alerts::{Alert, AlertTopic};
+use spot_planner::status::Problem;
 
 use crate::disturbance::Disturbance;
 use crate::home::{Home, checkpoints};
@@ -23,9 +24,7 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
         .recording
         .warnings
         .iter()
-        .filter(|(at, alert)| {
-            alert.key.topic != AlertTopic::FoundOn || *at > Duration::from_hours(1)
-        })
+        .filter(|(at, alert)| alert.code != BlockCode::FoundOn || *at > Duration::from_hours(1))
         .filter(|(at, alert)| !announces_end_of_request(home, *at, alert))
         .map(|(at, alert)| warning(*at, alert, run));
 
@@ -36,15 +35,15 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
     findings
 }
 
-fn announces_end_of_request(home: &Home, at: Duration, alert: &Alert) -> bool {
+fn announces_end_of_request(home: &Home, at: Duration, alert: &Problem) -> bool {
     let is_requested = |host: &String| home.uses.iter().any(|used| used.is_requested(host, at));
-    alert.key.topic == AlertTopic::Sleeps
-        && alert.key.guest.is_none()
-        && alert.key.host.as_ref().is_some_and(is_requested)
+    alert.code == BlockCode::GoesOff
+        && alert.guest.is_none()
+        && alert.host.as_ref().is_some_and(|host| is_requested(&host.to_string()))
 }
 
-pub fn warning(at: Duration, alert: &Alert, run: &Run) -> String {
-    format!("warning {}, {}: {}", alert.key.topic.code(), run.times.shown(at), alert.sentence)
+pub fn warning(at: Duration, alert: &Problem, run: &Run) -> String {
+    format!("warning {}, {}: {}", alert.code.as_str(), run.times.shown(at), alert.sentence)
 }
 
 fn interruption(Use { guest, period, .. }: &Use, run: &Run) -> Option<String> {
@@ -69,12 +68,12 @@ pub fn other_state(at: Duration, with: &Run, without: &Run) -> Option<String> {
 }
 
 /// The warnings that only the run `with` a disturbance has, and when they were sent.
-pub fn additional_warnings<'a>(with: &'a Run, without: &Run) -> Vec<(Duration, &'a Alert)> {
+pub fn additional_warnings<'a>(with: &'a Run, without: &Run) -> Vec<(Duration, &'a Problem)> {
     let mut usual = without.recording.warnings.clone();
 
     let mut additional = Vec::new();
     for (at, alert) in &with.recording.warnings {
-        if let Some(index) = usual.iter().position(|(_, usual)| usual.key == alert.key) {
+        if let Some(index) = usual.iter().position(|(_, usual)| usual.key() == alert.key()) {
             usual.remove(index);
         } else {
             additional.push((*at, alert));
@@ -162,7 +161,7 @@ impl Comparison<'_> {
         additional_warnings(self.with, self.without)
             .into_iter()
             .filter(|(at, alert)| {
-                !self.disturbance.kind.explains(alert.key.topic.code())
+                !self.disturbance.kind.explains(alert.code.as_str())
                     && !announces_end_of_request(self.home, *at, alert)
                     && !self.reports_hit_backup(alert)
             })
@@ -171,8 +170,8 @@ impl Comparison<'_> {
     }
 
     /// Whether `alert` reports that the backup failed, and the disturbance hit it.
-    fn reports_hit_backup(&self, alert: &Alert) -> bool {
-        FAILED_BACKUP_CODES.contains(&alert.key.topic.code())
+    fn reports_hit_backup(&self, alert: &Problem) -> bool {
+        FAILED_BACKUP_CODES.contains(&alert.code.as_str())
             && overlap(&self.disturbance.period, &self.without.backup_period(1))
             && !self.with.lost_backups(1).is_empty()
     }

@@ -21,6 +21,7 @@ use spot_model::{
 use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_service::journal::StateRow;
 use spot_service::journal::{Journal, StoredEntry};
 use spot_service::{
     Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, TurnReport,
@@ -42,7 +43,7 @@ pub struct State {
     pub world: World,
     pub ledger: Ledger,
     /// The running timers, as the service saves them beside its journal.
-    pub timers: Option<String>,
+    pub timers: Option<serde_json::Value>,
     /// Since the start of the day.
     pub at: Duration,
 }
@@ -206,7 +207,7 @@ impl Day {
             .into_inner()
             .expect("not poisoned");
         let ledger = store.ledger().clone();
-        let timers = store.saved_timers().expect("in memory");
+        let timers = store.journal().state(StateRow::Timers);
         let state = State { world, ledger, timers, at: clock.elapsed() };
         Lived { state, turns, decisive, broken }
     }
@@ -217,12 +218,12 @@ impl Day {
         clock: &Still,
         life: &Life,
         ledger: Ledger,
-        timers: Option<String>,
+        timers: Option<serde_json::Value>,
     ) -> Service<Door> {
         let mut store =
             Journal::in_memory_after(ledger, "home", "test").expect("a journal in memory");
         if let Some(timers) = timers {
-            store.save_timers(&timers).expect("memory can be written");
+            store.save_state(StateRow::Timers, &timers).expect("memory can be written");
         }
 
         let settings = ServiceSettings {

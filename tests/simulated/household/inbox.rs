@@ -7,8 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use spot_planner::status::Status;
-use spot_service::alerts::{Alert, AlertKey};
+use spot_planner::status::{Problem, ProblemKey, Status};
 use spot_service::outbox::{NoticeContent, Outbox};
 
 use crate::home::Home;
@@ -47,11 +46,11 @@ impl Inbox {
 }
 
 fn lines(notice: &NoticeContent) -> Vec<String> {
-    let line = |level: &str, Alert { kind, key, sentence, remedy, .. }: &Alert| {
-        format!("{level}\t{kind:?}\t{}\t{sentence}\t{remedy}", key.topic.code())
+    let line = |level: &str, Problem { kind, code, sentence, remedy, .. }: &Problem| {
+        format!("{level}\t{kind:?}\t{code}\t{sentence}\t{remedy}")
     };
-    let over = |(key, (sentence, _)): (&AlertKey, &(String, String))| {
-        format!("over ({})\t\t{}\t{sentence}\t", notice.severity.word(), key.topic.code())
+    let over = |(key, (sentence, _)): (&ProblemKey, &(String, String))| {
+        format!("over ({})\t\t{}\t{sentence}\t", notice.severity.word(), key.code.as_str())
     };
 
     let new = notice.alerts.iter().map(|alert| line(alert.severity.word(), alert));

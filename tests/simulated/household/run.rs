@@ -12,10 +12,9 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 use spot_backend::{Call, Clock};
-use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
 use spot_planner::status::Published;
-use spot_service::alerts::{Alert, AlertKey, Severity};
+use spot_planner::status::{self, Problem, Severity};
 use spot_service::journal::{Journal, JournalStore};
 use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, PolicyUpdate, entry_view};
@@ -150,13 +149,13 @@ struct Run {
     snapshot: OnceCell<(Duration, Arc<Published>)>,
 }
 
-fn key(key: &AlertKey) -> ProblemKey {
-    let guest = key.guest.as_ref().and_then(|guest| guest.parse().ok()).map(Vmid);
-    (key.topic.code().to_owned(), key.host.as_deref().map(host_named), guest)
+fn key(key: &status::ProblemKey) -> ProblemKey {
+    let host = key.host.as_ref().map(|host| host_named(host.as_str()));
+    (key.code.to_string(), host, key.guest)
 }
 
-fn warning(alert: Alert, at: Duration) -> Warning {
-    let (code, host, guest) = key(&alert.key);
+fn warning(alert: Problem, at: Duration) -> Warning {
+    let (code, host, guest) = key(&alert.key());
     Warning {
         at,
         code,
@@ -373,10 +372,7 @@ impl Hooks for Run {
             self.receive(notice, turn.at);
         }
 
-        let listed = status.problems.iter().map(|problem| {
-            let host = problem.host.as_ref().map(|host| host_named(host.as_str()));
-            (problem.code.to_string(), host, problem.guest)
-        });
+        let listed = status.problems.iter().map(|problem| key(&problem.key()));
         self.house().listed.replace(listed.collect());
 
         if let Some(meter) = &self.meter {

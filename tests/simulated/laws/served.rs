@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{Severity, Status};
-use spot_service::alerts::{self, AlertTopic};
+use spot_service::alerts;
 use spot_sim::World;
 use spot_sim::guests::GuestRunState;
 
@@ -100,8 +101,7 @@ fn warns(status: &Status, guest: Vmid) -> bool {
         !status.hosts.iter().flat_map(|host| &host.leases).any(|lease| lease.guest == Some(guest));
     let reports_ended_lease = || {
         alerts::events(status, status.at).iter().any(|alert| {
-            alert.severity >= Severity::Warning
-                && matches!(alert.key.topic, AlertTopic::LeaseEnded { .. })
+            alert.severity >= Severity::Warning && alert.key.code == BlockCode::LeaseEnded
         })
     };
 

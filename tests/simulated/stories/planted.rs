@@ -191,6 +191,7 @@ fn add_block(host: &mut HostView, code: BlockCode, until: Option<Timestamp>) {
         host: Some(host.name.clone()),
         guest: None,
         part: None,
+        nuance: None,
         sentence: String::new(),
         remedy: Default::default(),
         until,

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::status::{CommandWant, HostView, Published, ReasonView, StateCode};
-use spot_service::alerts::{self, AlertTopic, announced_power_off};
+use spot_service::alerts::{self, announced_power_off};
 
 /// A time that is corrected this soon, as in the first turns of a service, has misled nobody.
 const READ_WITHIN: Duration = Duration::from_secs(5);
@@ -115,8 +115,7 @@ pub(super) fn doubted_power_off(host: &HostView, published: &Published) -> Optio
     let is_doubted = status.coming_sleeps.contains_key(&host.name)
         && announced_power_off(host, status).is_none()
         && alerts::events(status, status.at).iter().any(|alert| {
-            alert.key.topic == AlertTopic::Sleeps
-                && alert.key.host.as_deref() == Some(host.name.as_str())
+            alert.key.code == BlockCode::GoesOff && alert.key.host.as_ref() == Some(&host.name)
         });
     if is_doubted { host.reasons_end() } else { None }
 }

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
-use spot_service::alerts::{self, AlertTopic};
+use spot_service::alerts;
 use spot_service::{Command, CommandReply};
 use spot_sim::Phase;
 
@@ -278,7 +278,7 @@ fn warnings(status: &Status) -> Vec<String> {
     }
     alerts::events(status, status.at)
         .into_iter()
-        .filter(|alert| alert.key.topic == AlertTopic::Sleeps)
+        .filter(|alert| alert.key.code == BlockCode::GoesOff)
         .filter(|alert| alert.after.is_zero() || alert.sentence.contains(" or later"))
         .map(|alert| alert.sentence)
         .collect()

@@ -44,6 +44,7 @@ fn a_cluster_wide_block_names_the_blocked_hosts() {
     let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
     let block = |sentence: &str| BlockView {
         part: None,
+        nuance: None,
         code: "config_settled".into(),
         host: Some("host3".into()),
         guest: None,
@@ -141,6 +142,7 @@ fn the_end_of_a_delay_is_shown_once() {
         Console::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
     let block = |sentence: &str| BlockView {
         part: None,
+        nuance: None,
         code: "min_on".into(),
         host: Some("host2".into()),
         guest: None,

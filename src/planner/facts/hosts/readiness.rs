@@ -6,7 +6,7 @@ use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question};
 
 use crate::blocked;
-use crate::facts::Blocked;
+use crate::facts::{Blocked, Nuance};
 use crate::ledger::Ledger;
 
 /// Errors are normal for this long after the API of a booting host has first responded.
@@ -33,7 +33,7 @@ pub(crate) fn why_not_ready(seen: &Observation, host: &HostName) -> String {
 pub fn delay(seen: &Observation, ledger: &Ledger, host: &HostName) -> Option<Blocked> {
     is_delayed(seen, ledger, host).then(|| {
         let why = why_not_ready(seen, host);
-        blocked!("busy/starting", host, why).part(&Blocked::STARTING)
+        blocked!("busy/starting", host, why).nuance(Nuance::Starting)
     })
 }
 

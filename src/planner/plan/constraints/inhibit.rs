@@ -35,7 +35,7 @@ use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
 use crate::facts::hosts::pools::suspension_warning;
 use crate::facts::hosts::traffic;
 use crate::facts::priority::outage;
-use crate::facts::{Blocked, Blocker, PlanResult, blocked};
+use crate::facts::{Blocker, Nuance, PlanResult, blocked};
 use crate::plan::context::PlanContext;
 
 /// A host stays on for a scrub at most this long in one boot.
@@ -195,7 +195,7 @@ fn no_login(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     }
 
     let block = blocked!("task_running/login", host, until = format!("{until:.0}"));
-    block.part(&Blocked::CONSOLE).lasting()
+    block.nuance(Nuance::Console).lasting()
 }
 
 /// Blocks while `host` sends data of its own, for as long as a login would. Its history is first
@@ -205,7 +205,7 @@ fn no_traffic(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         let until = since + LOGIN_COUNTS_FOR;
         let block = blocked!("task_running/traffic", host, until = format!("{until:.0}"));
         let counts = ctx.set_timer(until).is_running();
-        return if counts { block.part(&Blocked::CONSOLE).lasting() } else { Ok(()) };
+        return if counts { block.nuance(Nuance::Console).lasting() } else { Ok(()) };
     }
     if ctx.wanted(host) || traffic::is_after_drain(ctx, host) || !traffic::matters(ctx, host) {
         return Ok(());

@@ -17,7 +17,7 @@ use crate::facts::priority::outage;
 use crate::facts::priority::pause::pause_against;
 use crate::facts::storages::served_by_guest;
 use crate::facts::windows::timed;
-use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult, blocked};
+use crate::facts::{Blocked, Blocker, Facts, Guest, Nuance, PlanResult, blocked};
 use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
@@ -232,7 +232,7 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
 
     ctx.set_timer(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
-    let blocked = guest_waits_block(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
+    let blocked = guest_waits_block(user.vmid, &user.host, why).nuance(Nuance::InTurn);
     blocked.until(started + READY_TIMEOUT).temporary()
 }
 
@@ -243,7 +243,7 @@ fn not_running_yet(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) ->
     let blocked = guest_waits_block(user.vmid, &user.host, why).until(expected);
     let is_in_turn =
         expected.is_some() && recent_failure(ctx, needed.vmid, AttemptKind::Guest).is_none();
-    if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked }
+    if is_in_turn { blocked.nuance(Nuance::InTurn) } else { blocked }
 }
 
 /// Whether `needed` runs, and is not about to stop.

@@ -7,7 +7,7 @@ use spot_model::{GuestConfiguration, GuestKind, HostName, ObservedTask, TaskKind
 use spot_policy::{OrElse, Otherwise};
 
 use crate::facts::leases::for_guest;
-use crate::facts::{Blocked, Facts, Guest, GuestPhase, PlanResult, blocked};
+use crate::facts::{Blocked, Facts, Guest, GuestPhase, Nuance, PlanResult, blocked};
 use crate::ledger::{AttemptKind, Failure};
 use crate::plan::context::PlanContext;
 
@@ -77,7 +77,12 @@ pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Displ
     blocked!("guest_waits", guest, why).host(host)
 }
 
-/// The same for a `cause` that may have a remedy of its own.
+/// The same `block` for a guest that waits only until the drain of `host` has ended.
+pub fn until_undrained(block: Blocked, host: &HostName) -> Blocked {
+    block.remedy(spot_messages::text!(CAUSES, "remedy/undrain", host)).nuance(Nuance::AfterDrain)
+}
+
+/// The block of a waiting guest for a `cause` that may have a remedy of its own.
 pub fn guest_waits_for(guest: Vmid, host: &HostName, cause: &Blocked) -> Blocked {
     let block = guest_waits_block(guest, host, &cause.sentence);
     if cause.remedy.is_empty() { block } else { block.remedy(cause.remedy.clone()) }

@@ -15,7 +15,7 @@ use super::pacing::migrate;
 use super::preempt;
 use super::resume::resume;
 use super::start::{self, PendingStart};
-use crate::facts::{Blocked, Blocker, Guest, PlanResult, blocked};
+use crate::facts::{Blocked, Blocker, Guest, Nuance, PlanResult, blocked};
 use crate::ledger::{AttemptKind, StopCause};
 use crate::plan::constraints::affinity::{partners_may_go, partners_to_move};
 use crate::plan::constraints::harm::harm_allows_move;
@@ -506,7 +506,7 @@ fn plan_migration(
 
     let after_backup = backup_allows_move(ctx, preference.guest);
     if let Err(Blocker::Temporary(why)) = &after_backup {
-        let block = guest_waits_block(vmid, &target, &why.sentence).part(&Blocked::AFTER_BACKUP);
+        let block = guest_waits_block(vmid, &target, &why.sentence).nuance(Nuance::AfterBackup);
         return StageOutput::blocked(block.remedy(phrase!(CAUSES, "remedy/backup_ends")));
     }
 

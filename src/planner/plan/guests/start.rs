@@ -20,14 +20,16 @@ use crate::facts::backups::backup_resume;
 use crate::facts::input::guest_phase::start_unreported_until;
 use crate::facts::priority::outage;
 use crate::facts::windows::timed;
-use crate::facts::{Blocked, Blocker, Guest, PlanResult, leases};
+use crate::facts::{Blocked, Blocker, Guest, Nuance, PlanResult, leases};
 use crate::ledger::{
     AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, STARTALL_BEGINS_WITHIN, StopCause,
 };
 use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
-use crate::plan::constraints::rules::{backoff, guest_waits_block, is_off_by_its_rule, unlocked};
+use crate::plan::constraints::rules::{
+    backoff, guest_waits_block, is_off_by_its_rule, unlocked, until_undrained,
+};
 use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
@@ -239,7 +241,7 @@ pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Bloc
         "{host} was just switched on manually, and if you shut it down again, a guest that had \
          resumed would lose its saved state"
     );
-    let block = guest_waits_block(vmid, host, why).part(&Blocked::IN_TURN);
+    let block = guest_waits_block(vmid, host, why).nuance(Nuance::InTurn);
     Some(block.remedy(text!(CAUSES, "remedy/resume", vmid)).until(Some(at)))
 }
 
@@ -544,11 +546,11 @@ fn waits_for_storage(ctx: &PlanContext<'_>, guest: Guest<'_>, name: &str) -> Blo
         return guest_waits_block(guest.vmid, target, why);
     };
     let why = phrase!(CAUSES, "storage_inactive/server", name, target, server);
-    let remedy = match ctx.ledger.host(server).drained() {
-        Some(_) => text!(CAUSES, "remedy/undrain", host = server),
-        None => text!(CAUSES, "remedy/why", host = server),
-    };
-    guest_waits_block(guest.vmid, target, why).remedy(remedy)
+    let block = guest_waits_block(guest.vmid, target, why);
+    match ctx.ledger.host(server).drained() {
+        Some(_) => until_undrained(block, server),
+        None => block.remedy(text!(CAUSES, "remedy/why", host = server)),
+    }
 }
 
 fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
@@ -561,8 +563,8 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     backoff(ctx, vmid, host)?;
 
     if startall_runs(ctx, host) {
-        let block = guest_waits_block(vmid, host, phrase!(CAUSES, "startall", host))
-            .part(&Blocked::IN_TURN);
+        let block =
+            guest_waits_block(vmid, host, phrase!(CAUSES, "startall", host)).nuance(Nuance::InTurn);
         return block.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
     }
     // The last guests of that `startall` are still listed as stopped when it ends.

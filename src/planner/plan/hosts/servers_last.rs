@@ -6,7 +6,7 @@
 use spot_model::HostName;
 
 use crate::facts::priority::outage;
-use crate::facts::{Blocked, PlanResult, blocked};
+use crate::facts::{Nuance, PlanResult, blocked};
 use crate::plan::constraints::inhibit::must_go_off;
 use crate::plan::context::PlanContext;
 
@@ -37,7 +37,7 @@ pub fn is_next(ctx: &PlanContext<'_>, server: &HostName) -> PlanResult {
     if is_held_up {
         blocked!("busy/user_stays", host = server, user).temporary()
     } else {
-        blocked!("busy/user_first", host = server, user).part(&Blocked::IN_TURN).temporary()
+        blocked!("busy/user_first", host = server, user).nuance(Nuance::InTurn).temporary()
     }
 }
 

@@ -5,15 +5,15 @@ use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::BackupJob;
 
-use super::immobile_guests::for_guest;
 use super::missed_backups::{NEAR_HORIZON, WARNED_AHEAD, is_held_off, sleeps_through};
 use crate::facts::backups::backup_resume::{
     ResumeObstacle, due_job, is_hibernated_by_spot, jobs_of, obstacle,
 };
 use crate::facts::guests::state_storage;
-use crate::facts::{Blocked, Guest, blocked};
+use crate::facts::{Blocked, Guest, Nuance, blocked};
 use crate::plan::constraints::rules::pve_hibernates;
 use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::placement::immobile_guests::for_guest;
 use crate::plan::timeline::Outlook;
 
 /// The next run of a job, and a VM that is hibernated then unless something resumes it.
@@ -176,7 +176,7 @@ impl Backup<'_> {
         let block = planned.blocked.iter().find(|block| {
             block.code == BlockCode::GuestWaits
                 && block.guest == Some(self.guest.vmid)
-                && block.part.as_deref() != Some(Blocked::IN_TURN)
+                && block.nuance != Some(Nuance::InTurn)
         })?;
         Some(self.because(&format!("its start is blocked ({})", block.sentence)))
     }

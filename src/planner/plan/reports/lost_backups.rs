@@ -13,7 +13,6 @@ use spot_model::{
     Vmid,
 };
 
-use super::backup_hosts::sleeps_with_storage;
 use super::missed_backups::{BEGINS_WITHIN, relies_on};
 use crate::detect::TASK_DIED;
 use crate::facts::backups::backup_needs::servers_for;
@@ -23,6 +22,7 @@ use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
 use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
+use crate::plan::backups::hosts::sleeps_with_storage;
 use crate::plan::constraints::out_of_reach::NETWORK_BREAK_AT_MOST;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::is_outside;

@@ -13,12 +13,6 @@ use jiff::Timestamp;
 use spot_messages::{list, phrase};
 use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
-use super::backup_hosts::{
-    is_on_for, lost_with, servers_of, sleeps_with_host, sleeps_with_storage,
-};
-use super::backup_wakes::{BackupNeed, needs};
-use super::immobile_guests::for_guest;
-use super::quiet_hours::prevent_wake;
 use crate::facts::backups::backup_needs::servers_for;
 use crate::facts::input::own_times::windows;
 use crate::facts::priority::order::Rank;
@@ -27,9 +21,15 @@ use crate::facts::priority::pause::paused;
 use crate::facts::storages::awaits_hook;
 use crate::facts::{Blocked, Guest, blocked};
 use crate::ledger::{Presence, RESTART_WITHIN};
+use crate::plan::backups::hosts::{
+    is_on_for, lost_with, servers_of, sleeps_with_host, sleeps_with_storage,
+};
+use crate::plan::backups::quiet_hours::prevent_wake;
+use crate::plan::backups::wakes::{BackupNeed, needs};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, is_mounted};
 use crate::plan::context::PlanContext;
+use crate::plan::placement::immobile_guests::for_guest;
 use crate::plan::timeline::{Cause, Outlook};
 use crate::reasons::schedule::time_off::is_not_ready;
 
@@ -548,7 +548,7 @@ mod tests {
     use spot_policy::text::{PolicyFile, read};
 
     use super::*;
-    use crate::plan::reports::repeated_backups::is_repeated_on;
+    use crate::plan::backups::repeated::is_repeated_on;
 
     const POLICY: &str = "
 timezone: UTC

@@ -11,7 +11,9 @@ use spot_model::{HostName, REPORTED_WITHIN, Vmid};
 
 use crate::facts::{Blocked, Guest, GuestPhase, blocked};
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::rules::{guest_waits_block, is_off_by_its_rule, recent_failure};
+use crate::plan::constraints::rules::{
+    guest_waits_block, is_off_by_its_rule, recent_failure, until_undrained,
+};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{GuestScope, Reason, ReasonSource};
 
@@ -117,9 +119,12 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         return None;
     }
 
-    let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {
-        (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
-    } else if ready.is_none() {
+    if ctx.ledger.host(&host).drained().is_some() {
+        let block = guest_waits_block(vmid, &host, format!("{host} is drained"));
+        return Some(until_undrained(block, &host));
+    }
+
+    let (why, remedy) = if ready.is_none() {
         (format!("{host} is not ready"), text!(CAUSES, "remedy/why", host))
     } else if guest.record.failures.contains_key(&AttemptKind::Guest) {
         (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))

@@ -4,13 +4,13 @@
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::{OrElse, Otherwise};
 
-use super::immobile_guests::for_guest;
 use crate::facts::guests::obstacle::would_shutdown_help;
 use crate::facts::{Blocker, Guest};
 use crate::plan::constraints::migratable::migratable;
 use crate::plan::constraints::rules::pve_hibernates;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::{Departure, departure_without_target, intrinsic_obstacle};
+use crate::plan::placement::immobile_guests::for_guest;
 use crate::plan::placement::staying::{lasting_need, only_always_on};
 
 /// A sentence and its remedy.

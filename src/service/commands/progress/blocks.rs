@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Question};
-use spot_planner::facts::Blocked;
+use spot_planner::facts::{Blocked, Nuance};
 use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Wants};
 use spot_planner::plan::USE_KNOWN_WITHIN;
 use spot_planner::status::week::{DAYS, WeekPeriod, time_words};
@@ -275,7 +275,7 @@ fn concerns(block: &Blocked, command: &CommandView) -> bool {
             | BlockCode::GuestOff
     );
     // The step of the command names this delay, which has the whole `boot_within` to pass.
-    let is_slow_start = block.part.as_deref() == Some(Blocked::STARTING);
+    let is_slow_start = block.nuance == Some(Nuance::Starting);
     let is_of_other_guest =
         command.guest.is_some() && block.guest.is_some() && block.guest != command.guest;
     block.host.as_ref() == Some(&command.host)

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use spot_model::{HostName, Vmid, WolState};
 
-use crate::journal::{HistoryFilter, Journal};
+use crate::journal::{HistoryFilter, Journal, StateRow};
 
 const TIME: &str = "2030-01-07T09:00:00Z";
 
@@ -126,4 +126,43 @@ fn a_network_card_keeps_the_state_of_its_last_wake() {
     let ledger = converted(4, with_host3(json!({ "card": card })), &[]).replay().unwrap();
 
     assert!(ledger.host(&host3()).card.is_setback(WolState::Disarmed));
+}
+
+#[test]
+fn the_saved_problems_of_schema_12_keep_their_causes_days_and_suspicions() {
+    let problem = |code: &str, part: Value| {
+        json!({
+            "code": code, "host": "host3", "guest": null, "part": part, "kind": "hosts",
+            "severity": "warning", "since": TIME, "raised": TIME, "sentence": "", "remedy": "",
+            "fault": false, "accepted": false
+        })
+    };
+    let cause = json!({ "topic": { "Blocked": "guest_stays" }, "host": "host3", "guest": "200", "part": null });
+    let suspicions =
+        json!({ "suspicions": { "tank": { "suspects": [], "host": "host3", "at": TIME } } });
+    let old = json!({
+        "tracked": [
+            { "problem": problem("stays_on", "possible_use".into()), "proof": "host_off", "cause": cause,
+              "due": TIME, "last_found": TIME },
+            { "problem": problem("wake_failing", Value::Null), "proof": "host_ready", "cause": null,
+              "due": TIME, "last_found": TIME, "lacks_sender": true, "follows_from_loss": false },
+        ],
+        "counts": { "no_room_days": { "host3": ["2030-01-06", 4] }, "inactive_storages": suspicions },
+    });
+    let journal = Journal::in_memory("home", "host1").unwrap().journal;
+    journal.write_state(StateRow::Problems, &old.to_string()).unwrap();
+    journal.connection.pragma_update(None, "user_version", 12).unwrap();
+
+    journal.migrate().unwrap();
+
+    let open = crate::problems::remembered(&journal);
+    let nuances: Vec<_> =
+        open.iter().map(|problem| (problem.part.clone(), problem.nuance)).collect();
+    assert_eq!(nuances, [(None, Some(spot_planner::facts::Nuance::PossibleUse)), (None, None)]);
+
+    let row: Value = journal.state(StateRow::Problems).unwrap();
+    assert_eq!(row["tracked"][0]["cause"]["guest"], 200);
+    assert_eq!(row["tracked"][1]["wake_fault"], "no_sender");
+    assert_eq!(row["sleeps"]["days"]["no_room"]["host3"][1], 4);
+    assert_eq!(journal.state(StateRow::InactiveStorages), Some(suspicions));
 }

@@ -3,19 +3,17 @@
 
 use std::time::Duration;
 
-use jiff::tz::TimeZone;
 use spot_messages::{BlockCode, list};
 use spot_model::Vmid;
 use spot_planner::facts::{Blocked, blocked};
 use spot_planner::reasons::{CarriedGuests, ReasonSource};
-use spot_planner::status::HostView;
+use spot_planner::status::{HostView, ProblemKey};
 use spot_policy::Rule;
 
-use super::MissedSleeps;
 use super::demand::{self, Demand};
 use super::nights::is_use;
-use crate::alerts::{Alert, AlertKey, AlertTopic, block_alert};
-use crate::problems::counts::{DailyLoss, SymptomCounts};
+use super::{MissedSleeps, Trigger};
+use crate::alerts::{Alert, block_alert};
 use crate::problems::outcomes::{Outcomes, is_kept_on_by_policy};
 
 /// A use within this time after a window is taken to be a late film, which is what waits are for.
@@ -25,15 +23,9 @@ const WITHOUT_ROOM_FOR: Duration = Duration::from_hours(5 * 24);
 
 impl MissedSleeps {
     /// Counts one turn for a host, and returns the warning about what it loses every day.
-    pub fn daily_loss(
-        &mut self,
-        outcomes: &Outcomes<'_>,
-        view: &HostView,
-        counts: &mut SymptomCounts,
-    ) -> Option<Alert> {
+    pub fn daily_loss(&mut self, outcomes: &Outcomes<'_>, view: &HostView) -> Option<Alert> {
         let host = &view.name;
         let now = outcomes.status.at;
-        let zone = outcomes.policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let has_windows = view.may_sleep()
             && rules_of(outcomes, view)
                 .any(|rule| !rule.run.is_empty() || rule.for_backups.is_some());
@@ -41,9 +33,9 @@ impl MissedSleeps {
         let awaited = has_windows.then(|| unexpected_wait(outcomes, view)).flatten();
         let carried = has_windows.then(|| guests_without_room(outcomes, view)).flatten();
         let waits_daily =
-            counts.loses_hours_daily(DailyLoss::GuestsInUse, host, awaited.is_some(), now, &zone);
+            self.loses_time_daily(Trigger::GuestsInUse, host, awaited.is_some(), outcomes);
         let lacks_room_daily =
-            counts.loses_hours_daily(DailyLoss::NoRoom, host, carried.is_some(), now, &zone);
+            self.loses_time_daily(Trigger::NoRoom, host, carried.is_some(), outcomes);
 
         let (block, code, guest) = if waits_daily {
             // The warning about missed sleeps says more about the same waits.
@@ -61,12 +53,7 @@ impl MissedSleeps {
             return None;
         };
 
-        let cause = AlertKey {
-            topic: AlertTopic::Blocked(code),
-            host: Some(host.to_string()),
-            guest: guest.map(|guest| guest.to_string()),
-            part: None,
-        };
+        let cause = ProblemKey { guest, ..ProblemKey::of_host(code, host) };
         Some(Alert { cause: Some(cause), ..block_alert(&(&block).into(), outcomes.status)? })
     }
 }

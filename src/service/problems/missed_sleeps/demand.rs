@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StateCode};
 use spot_model::{HostName, Vmid};
-use spot_planner::facts::Blocked;
 use spot_planner::facts::storages::keeps_server_on;
+use spot_planner::facts::{Blocked, Nuance};
 use spot_planner::ledger::{OnCause, PausedBy};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{DesiredState, Reason, ReasonSource, idle};
@@ -194,7 +194,7 @@ fn blocks_of<'p>(plan: &'p Plan, host: &HostName) -> Vec<&'p Blocked> {
 }
 
 fn excuses_sleep(block: &Blocked) -> bool {
-    block.code.has(Flag::ExcusesSleep) && block.part.as_deref() != Some(Blocked::UNREAD)
+    block.code.has(Flag::ExcusesSleep) && block.nuance != Some(Nuance::Unread)
 }
 
 /// The use of a `guest`, or without one the own load of `host`.

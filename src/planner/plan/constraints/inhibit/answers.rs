@@ -6,7 +6,7 @@ use std::time::Duration;
 use spot_messages::BlockCode;
 use spot_model::{Answer, HostName, Question};
 
-use crate::facts::{Blocked, Blocker, PlanResult, blocked};
+use crate::facts::{Blocked, Blocker, Nuance, PlanResult, blocked};
 use crate::plan::constraints::replication::REPLICATION_RENEWED_AFTER;
 use crate::plan::context::PlanContext;
 
@@ -35,7 +35,7 @@ impl Subject<'_> {
     /// An inhibitor that cannot be read counts as active.
     pub fn unreadable<T>(&self, why: &str) -> PlanResult<T> {
         let blocked = blocked!("unread", host = self.host, what = self.what, why);
-        Blocked { code: self.code.clone(), ..blocked }.part(&Blocked::UNREAD).lasting()
+        Blocked { code: self.code.clone(), ..blocked }.nuance(Nuance::Unread).lasting()
     }
 }
 

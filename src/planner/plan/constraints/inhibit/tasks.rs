@@ -6,7 +6,7 @@ use spot_messages::BlockCode;
 use spot_model::{Answer, HostName, ObservedTask, Question, TaskKind};
 
 use super::answers::{Subject, judge_answer};
-use crate::facts::{Blocked, PlanResult, blocked};
+use crate::facts::{Nuance, PlanResult, blocked};
 use crate::plan::constraints::affinity::is_following_partner;
 use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
@@ -40,7 +40,7 @@ pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanRes
                 }
                 None => blocked!("task_running/console", host, task = task.label),
             };
-            block.part(&Blocked::CONSOLE).lasting()
+            block.nuance(Nuance::Console).lasting()
         }
         Some(task) => blocked!("task_running", host, task = task.label).lasting(),
     }

@@ -280,6 +280,29 @@ fn every_inhibitor_has_its_own_code() {
 }
 
 #[test]
+fn a_machine_stays_on_until_it_has_a_way_to_shut_down() {
+    for (stoppable, expected) in [(false, Some("no_off")), (true, None)] {
+        let (policy, ledger, before) = (policy(""), Ledger::default(), PreviousTurn::default());
+        let host = "host2".into();
+        let mut seen = quiet();
+        let machine = spot_model::MachineInfo {
+            address: "nas".into(),
+            lists_tasks: true,
+            stoppable,
+            denied: Default::default(),
+        };
+        seen.machines.insert("host2".into(), machine);
+
+        let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
+        let ctx = draft.context();
+        let desired = ctx.desired_state(&host).unwrap();
+        let objection = crate::plan::constraints::machines::may_go_off(&ctx, &host, desired).err();
+        let block = objection.as_ref().and_then(Blocker::blocked);
+        assert_eq!(block.map(|block| block.code.as_str()), expected);
+    }
+}
+
+#[test]
 fn each_inhibitor_is_disabled_only_by_its_own_key() {
     for (key, more, seen, phase) in cases() {
         for (name, _) in Inhibitor::ALL {

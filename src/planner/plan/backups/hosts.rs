@@ -1,22 +1,21 @@
-//! What the reports about backups share: who serves the storage of a job, and what the policy has on
-//! when that job runs.
+//! Who serves the storage of a job, and what the policy has on when that job runs.
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, HostName};
 
-use super::immobile_guests::for_guest;
 use crate::facts::Guest;
 use crate::facts::input::graph::{Edge, User};
 use crate::facts::input::upkeep_runs::{Run, UpkeepRun};
 use crate::plan::context::PlanContext;
+use crate::plan::placement::immobile_guests::for_guest;
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
-pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+pub fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     ctx.may_sleep(host) && lost_with(ctx, host, job).any(|edge| edge.user == User::Writer)
 }
 
 /// The certain needs of `job` that `host` serves, itself or by a guest that sleeps with it.
-pub(super) fn lost_with<'c>(
+pub fn lost_with<'c>(
     ctx: &'c PlanContext<'c>,
     host: &'c HostName,
     job: &BackupJob,
@@ -29,31 +28,17 @@ pub(super) fn lost_with<'c>(
     })
 }
 
-pub(super) fn servers_of<'a>(
-    ctx: &PlanContext<'a>,
-    storage: &str,
-) -> impl Iterator<Item = Guest<'a>> {
+pub fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = Guest<'a>> {
     ctx.graph.guests_serving(storage).iter().filter_map(|vmid| ctx.guest(*vmid))
 }
 
 /// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.
-pub(super) fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let is_down_already = !guest.phase.may_be_up();
-    // This is known without its configuration, which is read only shortly before a sleep.
-    let has_no_other_host = guest.may_sleep_with_host()
-        && guest.preferred_hosts().iter().all(|host| *host == guest.host);
-    is_down_already
-        || has_no_other_host
-        || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
+pub fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.stays_with_host() || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
 }
 
 /// Whether `for_backups` or `upkeep` wants `host` on for the run of a job at this time.
-pub(super) fn is_on_for(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> bool {
+pub fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
     let run = UpkeepRun { policy: ctx.policy, ledger: ctx.ledger, job, now: ctx.now, at };
     job.storage.as_ref().is_some_and(|storage| ctx.policy.is_on_for_backups(host, storage))
         || run.needs(host)

@@ -21,7 +21,7 @@ const LOOKS_BACK: Duration = Duration::from_hours(7 * 24);
 
 /// Whether `host` is off `at` the run of `job`, because its quiet hours cover every wake that would
 /// have it on in time.
-pub(super) fn prevent_wake(
+pub fn prevent_wake(
     ctx: &PlanContext<'_>,
     voters: &Outlook,
     host: &HostName,
@@ -68,7 +68,7 @@ fn time_before(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Optio
 }
 
 /// When the first window opens that touches these `times`: one of a schedule, or one for a backup.
-pub(super) fn first_opening(
+pub fn first_opening(
     ctx: &PlanContext<'_>,
     host: &HostName,
     times: Range<Timestamp>,

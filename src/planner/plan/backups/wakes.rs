@@ -10,8 +10,8 @@ use spot_messages::ReasonCode;
 use spot_messages::problems::Flag;
 use spot_model::{BackupJob, HostName, Vmid};
 
-use super::backup_hosts::{lost_with, sleeps_with_host, sleeps_with_storage};
-use super::repeated_backups::{is_repeated_on, server_off_at_boot};
+use super::hosts::{lost_with, sleeps_with_host, sleeps_with_storage};
+use super::repeated::{is_repeated_on, server_off_at_boot};
 use crate::facts::input::graph::{Edge, Kind, User};
 use crate::facts::{Blocked, Guest};
 use crate::ledger::Entry;
@@ -27,7 +27,7 @@ const WAIT_IS_USE_AFTER: Duration = Duration::from_hours(1);
 const LOGIN_IS_USE_AFTER: Duration = Duration::from_mins(15);
 
 /// One reason why a run of a job is missed while a host is off.
-pub(super) enum BackupNeed<'a> {
+pub enum BackupNeed<'a> {
     /// The host, or a guest that sleeps with it, serves the storage of the job.
     Storage,
     /// The job covers these guests, which sleep with the host. PVE may repeat the run after the next
@@ -38,7 +38,7 @@ pub(super) enum BackupNeed<'a> {
 }
 
 /// Why the run of `job` that is due `at` that time would be missed without `host`.
-pub(super) fn needs<'a>(
+pub fn needs<'a>(
     ctx: &PlanContext<'a>,
     voters: &Outlook,
     host: &HostName,

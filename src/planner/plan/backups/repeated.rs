@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use spot_model::{BackupJob, HostName};
 use spot_policy::Policy;
 
-use super::backup_hosts::{servers_of, sleeps_with_storage};
+use super::hosts::{servers_of, sleeps_with_storage};
 use super::quiet_hours::first_opening;
 use crate::facts::Guest;
 use crate::facts::input::graph::Kind;
@@ -22,7 +22,7 @@ const LOOKS_AHEAD: Duration = Duration::from_hours(8 * 24);
 
 /// Whether PVE catches up on a run that `host` has missed. It does so after the next boot, which
 /// may never come on a host without a window.
-pub(super) fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) -> bool {
+pub fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) -> bool {
     job.repeats
         && policy
             .rules()
@@ -33,7 +33,7 @@ pub(super) fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) 
 
 /// The name of a server of the job's storage that may be off when `host` boots after the run `at`
 /// that time. A server whose window opens together with that of `host` may still be booting.
-pub(super) fn server_off_at_boot(
+pub fn server_off_at_boot(
     ctx: &PlanContext<'_>,
     voters: &Outlook,
     host: &HostName,

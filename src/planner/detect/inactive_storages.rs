@@ -12,14 +12,14 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, list, phrase};
+use spot_messages::BlockCode;
 use spot_model::{HostName, Observation, ObservedStorage, ReportedStatus};
-use spot_planner::facts::guests::own_rule::place_of_rule;
-use spot_planner::facts::input::storage_servers::{Server, is_on_network};
-use spot_planner::facts::priority::outage;
-use spot_planner::facts::{Blocked, Facts, Guest, blocked};
-use spot_planner::ledger::{Entry, Experience, GuestState, LeaveCause, Ledger, StopCause};
-use spot_policy::{Policy, Serves};
+use spot_policy::Policy;
+
+use crate::facts::input::storage_servers::{Server, is_on_network};
+use crate::facts::priority::outage;
+use crate::facts::{Facts, Guest};
+use crate::ledger::{Entry, Experience, GuestState, LeaveCause, Ledger, StopCause};
 
 /// PVE lists a storage as available for five minutes after it last worked, and a host takes a while
 /// to shut down.
@@ -36,7 +36,7 @@ const SUSPECTED_FOR: Duration = Duration::from_hours(8 * 24);
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct InactiveStorages {
+pub struct InactiveStorages {
     /// By storage, and by the host on which it is inactive.
     interruptions: BTreeMap<String, BTreeMap<HostName, Interruption>>,
     suspicions: BTreeMap<String, Suspicion>,
@@ -55,35 +55,31 @@ struct Interruption {
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-struct Suspicion {
+pub struct Suspicion {
     /// What was stopped each time.
-    suspects: BTreeSet<Server>,
+    pub suspects: BTreeSet<Server>,
     /// Where and when the storage last became inactive.
-    host: HostName,
+    pub host: HostName,
     at: Timestamp,
     /// A sleep was undone for it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    is_undone: bool,
-}
-
-/// What one turn has shown.
-#[derive(Default)]
-pub(super) struct Suspicions {
-    /// One for each storage whose server may have been stopped.
-    pub findings: Vec<Blocked>,
-    /// The entries that undo a sleep.
-    pub entries: Vec<Entry>,
+    pub is_undone: bool,
 }
 
 impl InactiveStorages {
-    /// Follows one turn.
+    /// The storages whose server may have been stopped.
+    pub fn suspicions(&self) -> &BTreeMap<String, Suspicion> {
+        &self.suspicions
+    }
+
+    /// Follows one turn, and returns the entries that undo a sleep.
     pub fn follow(
         &mut self,
         policy: &Policy,
         seen: &Observation,
         ledger: &Ledger,
         now: Timestamp,
-    ) -> Suspicions {
+    ) -> Vec<Entry> {
         if seen.is_complete() {
             self.follow_interruptions(seen, ledger, now);
             self.follow_sleeps(policy, seen, ledger, now);
@@ -95,7 +91,7 @@ impl InactiveStorages {
         }
         // Working out the facts takes time, and most clusters never have a suspicion.
         if self.suspicions.is_empty() {
-            return Suspicions::default();
+            return Vec::new();
         }
 
         let facts = Facts::new(policy, seen, ledger, now);
@@ -105,21 +101,20 @@ impl InactiveStorages {
             !is_in_policy(&facts, storage) && (is_unread || has_unknown_server(&facts, storage))
         });
 
-        let mut found = Suspicions::default();
+        let mut entries = Vec::new();
         for (storage, suspicion) in &mut self.suspicions {
             if self.interruptions.contains_key(storage)
                 && let Some(host) = suspicion.sleep_to_undo(&facts, storage)
             {
                 suspicion.is_undone = true;
-                found.entries.push(Entry::ServerJudged {
+                entries.push(Entry::ServerJudged {
                     storage: storage.clone(),
                     server: Server::Host(host),
                     experience: Experience::Suspected,
                 });
             }
-            found.findings.push(suspicion.finding(&facts, storage));
         }
-        found
+        entries
     }
 
     fn follow_interruptions(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
@@ -245,46 +240,10 @@ impl Suspicion {
             .find(|host| records.of(storage, &Server::Host((*host).clone())).is_none())
             .cloned()
     }
-
-    fn finding(&self, facts: &Facts<'_>, storage: &String) -> Blocked {
-        let on = &self.host;
-        let stopped = list(&self.suspects);
-        let only = self.suspects.first().filter(|_| self.suspects.len() == 1);
-        let fix = match only.and_then(|server| declaration(facts, storage, server)) {
-            Some(line) => format!("if {stopped} serves it, {line}"),
-            None => phrase!(CAUSES, "remedy/name_server", storage),
-        };
-
-        let first = self.bring_back(facts, storage);
-        let finding = if self.is_undone {
-            blocked!("storage_lost/undone", storage, on, stopped, fix)
-        } else if only.is_some() {
-            blocked!("storage_lost", storage, on, stopped, first, fix)
-        } else {
-            blocked!("storage_lost/several", storage, on, stopped, first, fix)
-        };
-        finding.part(storage)
-    }
-
-    /// The beginning of the fix, while a running guest has lost its disk.
-    fn bring_back(&self, facts: &Facts<'_>, storage: &str) -> String {
-        let commands: BTreeSet<String> = self
-            .suspects
-            .iter()
-            .filter(|suspect| stopped_at(facts.ledger, suspect, facts.now).is_some())
-            .map(|suspect| format!("`{}`", command_to_start(facts.ledger, suspect)))
-            .collect();
-
-        match running_user(facts, storage) {
-            Some(user) if !commands.is_empty() => {
-                phrase!(CAUSES, "remedy/bring_back", commands = list(commands), user = user.vmid)
-            }
-            Some(_) | None => String::new(),
-        }
-    }
 }
 
-fn running_user<'a>(facts: &Facts<'a>, storage: &str) -> Option<Guest<'a>> {
+/// A running guest with a disk on `storage`.
+pub fn running_user<'a>(facts: &Facts<'a>, storage: &str) -> Option<Guest<'a>> {
     facts.guests().find(|guest| {
         guest.phase.is_running()
             && facts.storages_of(*guest).is_some_and(|known| known.in_use.contains(storage))
@@ -338,28 +297,6 @@ fn sleeping_host<'a>(facts: &Facts<'a>, suspect: &'a Server) -> Option<&'a HostN
     (!is_held_off && !facts.policy.host(host)?.serves.is_nothing()).then_some(host)
 }
 
-/// How to write in the policy that `server` serves `storage`.
-fn declaration(facts: &Facts<'_>, storage: &str, server: &Server) -> Option<String> {
-    match server {
-        Server::Host(host) => {
-            let declared = &facts.policy.host(host)?.serves;
-            let line = Serves::line(declared.iter().cloned().chain(Serves::for_any_use(storage)));
-            Some(if declared.is_empty() {
-                format!("add `{line}` to {host} in its policy")
-            } else {
-                format!("replace `serves` of {host} in its policy with `{line}`")
-            })
-        }
-        Server::Guest(vmid) => {
-            let guest = facts.guest(*vmid)?;
-            let declared = guest.rule.into_iter().flat_map(|rule| &rule.serves);
-            let storages: Vec<&str> = declared.map(String::as_str).chain([storage]).collect();
-            let (place, written) = place_of_rule(facts, guest);
-            Some(format!("{place}: `{}`", written.serving(&storages)))
-        }
-    }
-}
-
 /// Whether a storage that is not available is known to be inactive. PVE shows the same status for
 /// all storages of a host that sends no reports, and a host that is being emptied will not miss it.
 fn is_reliable(seen: &Observation, ledger: &Ledger, listed: &ObservedStorage) -> bool {
@@ -393,7 +330,7 @@ fn just_stopped(ledger: &Ledger, now: Timestamp) -> BTreeSet<Server> {
 }
 
 /// When `spot` stopped a `server` that has not been started since; `now` while it is stopping.
-fn stopped_at(ledger: &Ledger, server: &Server, now: Timestamp) -> Option<Timestamp> {
+pub fn stopped_at(ledger: &Ledger, server: &Server, now: Timestamp) -> Option<Timestamp> {
     match server {
         Server::Host(host) if ledger.is_powering_off(host) => Some(now),
         Server::Host(host) => {
@@ -412,18 +349,5 @@ fn stopped_at(ledger: &Ledger, server: &Server, now: Timestamp) -> Option<Timest
             };
             is_by_spot.then_some(last.at)
         }
-    }
-}
-
-/// A guest that was stopped for the sleep of its host comes back with that host.
-fn command_to_start(ledger: &Ledger, server: &Server) -> String {
-    match server {
-        Server::Host(host) => phrase!(CAUSES, "remedy/up", host),
-        Server::Guest(vmid) => match ledger.guest(*vmid).stopped() {
-            Some((last, how)) if how.is_for_drain() => {
-                phrase!(CAUSES, "remedy/up", host = last.host)
-            }
-            Some(_) | None => phrase!(CAUSES, "remedy/up_guest", vmid),
-        },
     }
 }
