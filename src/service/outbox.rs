@@ -88,12 +88,27 @@ struct SentAlert {
     incident: u64,
     severity: Severity,
     sentence: String,
+    /// Since when it has ended, or is no longer meant for this channel.
+    #[serde(skip)]
+    gone_since: Option<Timestamp>,
     /// It was solved when the tracker last showed it, so an all-clear is due.
     #[serde(skip)]
     is_solved: bool,
 }
 
 impl SentAlert {
+    /// Notes the `phase` that the tracker shows in this status.
+    fn follow(&mut self, phase: Option<Phase>, status: &Status) {
+        let is_gone = match phase {
+            Some(Phase::Pending | Phase::Open) => false,
+            Some(Phase::Solved | Phase::Dropped) => true,
+            // Events are not saved, so a new service has to find them again.
+            None => self.gone_since.is_some() || status.is_complete(),
+        };
+        self.gone_since = is_gone.then(|| self.gone_since.unwrap_or(status.at));
+        self.is_solved = phase.map_or(self.is_solved, |phase| phase == Phase::Solved);
+    }
+
     /// Whether the open `problem` has become worse, or was raised again for another cause.
     fn is_outdated_by(&self, problem: &Problem) -> bool {
         let is_raised_again = Some(self.at) < problem.raised && self.sentence != problem.sentence;
@@ -112,8 +127,6 @@ type Wanted<'s> = BTreeMap<ProblemKey, (&'s Problem, Phase)>;
 
 pub struct Outbox {
     severities: RangeInclusive<Severity>,
-    /// The time of the first status that this outbox saw.
-    began: Option<Timestamp>,
     only: Vec<AlertKind>,
     quiet: Option<QuietHours>,
     zone: TimeZone,
@@ -139,7 +152,6 @@ impl Outbox {
     pub fn for_all(severity: Severity, zone: TimeZone) -> Outbox {
         Outbox {
             severities: severity..=Severity::Urgent,
-            began: None,
             only: Vec::new(),
             quiet: None,
             zone,
@@ -177,7 +189,10 @@ impl Outbox {
 
     /// Forgets what a restart of the service forgets.
     pub fn restart(&mut self) {
-        self.began = None;
+        for sent in self.sent.values_mut() {
+            sent.gone_since = None;
+            sent.is_solved = false;
+        }
         self.held_back.clear();
         self.over.clear();
     }
@@ -210,18 +225,11 @@ impl Outbox {
             && !problem.accepted
     }
 
-    /// Forgets the alerts that the tracker has forgotten. The end of a solved one is still to send.
+    /// Forgets the alerts that are over for good. The end of a solved one is still to send.
     fn close_ended(&mut self, wanted: &Wanted<'_>, status: &Status) {
-        // Events are not saved, so the tracker of a new service has to find them again.
-        let began = *self.began.get_or_insert(status.at);
-        let knows_all = status.is_complete() && began + SETTLED <= status.at;
-
-        let ended = self.sent.extract_if(.., |key, sent| match wanted.get(key) {
-            Some((_, phase)) => {
-                sent.is_solved = *phase == Phase::Solved;
-                false
-            }
-            None => sent.is_solved || knows_all,
+        let ended = self.sent.extract_if(.., |key, sent| {
+            sent.follow(wanted.get(key).map(|(_, phase)| *phase), status);
+            sent.gone_since.is_some_and(|since| since + SETTLED <= status.at)
         });
         for (key, sent) in ended.filter(|(_, sent)| sent.is_solved) {
             self.over.insert(key, EndedAlert { sent, over_since: status.at });
@@ -268,6 +276,7 @@ impl Outbox {
                 incident: self.incidents,
                 severity: problem.severity,
                 sentence: problem.sentence.clone(),
+                gone_since: None,
                 is_solved: false,
             };
             self.sent.insert(key.clone(), sent);

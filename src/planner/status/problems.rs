@@ -127,7 +127,8 @@ impl Problem {
     pub fn subjects(&self) -> impl Iterator<Item = String> {
         let guest = self.guest.map(|guest| guest.to_string());
         let host = self.host.as_ref().map(ToString::to_string);
-        [guest, self.part.clone(), host].into_iter().flatten()
+        let nuance = serde_json::json!(self.nuance).as_str().map(str::to_owned);
+        [guest, self.part.clone(), host, nuance].into_iter().flatten()
     }
 }
 

@@ -853,6 +853,18 @@ fn a_lease_is_announced_once_half_an_hour_before_it_ends() {
 }
 
 #[test]
+fn an_announcement_is_not_repeated_after_a_start_without_the_cluster() {
+    let announced = |minute| on_for(minute, "by_hand", at(1_800));
+    let mut outbox = outbox(Severity::Warning);
+    assert_eq!(describe(&mut outbox, (0..3).map(announced)).len(), 1);
+
+    outbox.restart();
+    let unseen = (3..8).map(|minute| Status::blank(at(60 * minute)));
+    let story = unseen.chain([well(8 * 60)]).chain((9..20).map(announced));
+    assert_eq!(describe(&mut outbox, story), [""; 0]);
+}
+
+#[test]
 fn no_power_off_is_announced_that_will_not_happen() {
     let sent = |change: fn(&mut Status)| {
         told_of((0..30).map(|minute| {

@@ -109,9 +109,9 @@ impl Journal {
 
     fn convert_problems(&self) -> Result<(), JournalError> {
         self.create_state_rows()?;
-        let Some(mut saved) = self.state(StateRow::Problems).filter(Value::is_object) else {
-            return Ok(());
-        };
+        let json = self.state_json(StateRow::Problems)?;
+        let saved = json.and_then(|json| serde_json::from_str(&json).ok());
+        let Some(mut saved) = saved.filter(Value::is_object) else { return Ok(()) };
 
         if let Some(storages) = problems::take_count(&mut saved, "inactive_storages") {
             self.write_state(StateRow::InactiveStorages, &storages.to_string())?;

@@ -11,7 +11,8 @@ use super::tracked::{RECOVERY_GRACE, Tracked, WakeFault};
 type Explanation = fn(&Pair<'_>) -> bool;
 
 /// The symptoms, each with the warnings that explain it. They are raised in this order, after all
-/// other warnings, so a row comes after the rows of its causes.
+/// other warnings, so a row comes after the rows of its causes. Of two that may explain each other,
+/// the earlier one is raised.
 const SYMPTOMS: &[(BlockCode, &[Explanation])] = &[
     (BackupMissed, &[names_stopped_guest]),
     (NoSender, &[is_failed_wake]),

@@ -61,7 +61,10 @@ impl Outcomes<'_> {
             return None;
         }
 
-        let block = host.holds.iter().rfind(|block| block.guest.is_none() && block.part.is_none());
+        let block = host
+            .holds
+            .iter()
+            .rfind(|block| block.guest.is_none() && block.part.is_none() && block.nuance.is_none());
         let alert =
             self.alert(blocked!("host_not_ready", host = host.name, cause = quoted(block)), block)?;
         let margin = if host.wake.is_some() { WAKE_LASTS_AT_MOST } else { WAKE_IS_JUDGED_WITHIN };

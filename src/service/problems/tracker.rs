@@ -192,6 +192,7 @@ impl Tracker {
 
         let due = candidates.iter().map(|(_, key)| &self.tracked[key]);
         let due = due.filter(|tracked| tracked.delay.due <= now);
+        // Events follow in a round of their own, and join what the first round has raised.
         let just_raised = self.tracked.values().filter(|tracked| {
             tracked.phase() == Phase::Open && tracked.problem.raised == Some(now)
         });

@@ -36,10 +36,12 @@ pub fn undisturbed(home: &Home, run: &Run) -> Vec<String> {
 }
 
 fn announces_end_of_request(home: &Home, at: Duration, alert: &Problem) -> bool {
-    let is_requested = |host: &String| home.uses.iter().any(|used| used.is_requested(host, at));
+    let is_requested = |host: &spot_model::HostName| {
+        home.uses.iter().any(|used| used.is_requested(host.as_str(), at))
+    };
     alert.code == BlockCode::GoesOff
         && alert.guest.is_none()
-        && alert.host.as_ref().is_some_and(|host| is_requested(&host.to_string()))
+        && alert.host.as_ref().is_some_and(is_requested)
 }
 
 pub fn warning(at: Duration, alert: &Problem, run: &Run) -> String {

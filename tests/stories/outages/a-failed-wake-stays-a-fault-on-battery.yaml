@@ -10,7 +10,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   policies:
     - { name: days, hosts: [host3], run: [{ from: "10:00", for: 6h }] }
-    - { name: outage, rest_when: { is: "ups = battery", for: 30m } }
+    - { name: outage, hosts: [host3], rest_when: { is: "ups = battery", for: 30m } }
 begins: Mon 09:00
 events:
   - { at: "Mon 09:10", lose_packets: { host: host3, packets: 1000 } }

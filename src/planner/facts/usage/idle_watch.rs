@@ -79,13 +79,14 @@ fn add_history(facts: &Facts<'_>, guest: Vmid, watch: &mut IdleWatch) {
     }
 }
 
-/// The guests whose history is due: their load would be use without an idle level.
+/// The guests whose history is due: their load would be use without an idle level. The first reading
+/// does not wait for that, because a level that came later would leave a use behind.
 pub(crate) fn unread<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Vmid> + 'a {
     facts.seen.activity.idle.iter().filter_map(|(vmid, watch)| {
         let guest = facts.guest(*vmid)?;
-        let is_due = watch.asked.is_none_or(|asked| asked + READ_EVERY <= facts.now)
-            && watch.plain.sample == LoadSample::Load
-            && load::state(&watch.plain, quiet_for(facts, guest), facts.now).is_in_use();
+        let is_use = || load::state(&watch.plain, quiet_for(facts, guest), facts.now).is_in_use();
+        let is_due = watch.plain.sample == LoadSample::Load
+            && watch.asked.is_none_or(|asked| asked + READ_EVERY <= facts.now && is_use());
         is_due.then_some(*vmid)
     })
 }

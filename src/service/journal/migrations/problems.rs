@@ -1,6 +1,6 @@
 //! The forms that the saved problems and the receipts of the channels had until schema 12.
 
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 /// These no longer exist, so nothing could ever end them.
 const DROPPED_PROBLEMS: &[&str] = &["always_sends", "storage_undeclared"];
@@ -50,11 +50,14 @@ pub(super) fn upgrade_row(saved: &mut Value) {
         all.iter_mut().for_each(upgrade_tracked);
     }
 
-    for (old, trigger) in DAYS {
-        if let Some(days) = take_count(saved, old) {
-            saved["sleeps"]["days"][trigger] = days;
-        }
+    let days: Map<String, Value> = DAYS
+        .iter()
+        .filter_map(|(old, trigger)| Some(((*trigger).to_owned(), take_count(saved, old)?)))
+        .collect();
+    if !saved["sleeps"].is_object() {
+        saved["sleeps"] = json!({});
     }
+    saved["sleeps"]["days"] = days.into();
 }
 
 fn upgrade_tracked(tracked: &mut Value) {

@@ -166,3 +166,15 @@ fn the_saved_problems_of_schema_12_keep_their_causes_days_and_suspicions() {
     assert_eq!(row["sleeps"]["days"]["no_room"]["host3"][1], 4);
     assert_eq!(journal.state(StateRow::InactiveStorages), Some(suspicions));
 }
+
+#[test]
+fn saved_problems_that_make_no_sense_do_not_stop_the_conversion() {
+    for row in ["[]", "{", r#"{"tracked":[1],"counts":{"lost_days":{}},"sleeps":[]}"#] {
+        let journal = Journal::in_memory("home", "host1").unwrap().journal;
+        journal.write_state(StateRow::Problems, row).unwrap();
+        journal.connection.pragma_update(None, "user_version", 12).unwrap();
+
+        journal.migrate().unwrap();
+        assert_eq!(crate::problems::remembered(&journal), [], "{row}");
+    }
+}

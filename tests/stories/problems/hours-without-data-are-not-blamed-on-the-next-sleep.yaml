@@ -1,4 +1,5 @@
-# The owner is warned of the clock, which keeps host2 on all night. Its next sleep is on time.
+# The owner is warned that PVE does not respond, which keeps host2 on all night. Its next sleep is on
+# time, and causes no warning.
 home: reference
 guests:
   - { vmid: 130, kind: vm, name: office, host: host2, memory_mib: 2048, disks: [{ storage: nas }] }
@@ -15,11 +16,9 @@ policy:
 begins: Mon 09:00
 events:
   - { at: "Mon 17:00", login: host2 }
-  - { at: "Mon 18:20", clock_state: unsynchronised }
-  - { at: "Mon 18:21", clock_step: "2h" }
+  - { at: "Mon 18:20", api_down: { host: host1, for: 14h } }
+  - { at: "Mon 18:20", api_down: { host: host2, for: 14h } }
   - { at: "Mon 19:00", logout: host2 }
-  - { at: "Tue 09:00", clock_step: "-2h" }
-  - { at: "Tue 09:01", clock_state: synchronised }
 ends: Tue 19:00
 expect:
   - { at: "Tue 07:00", on: [host2] }
