@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::history::HOST_SENT_BYTES_PER_SECOND;
-use spot_model::{Answer, HostName, ObservedReplication, Question, SentMinute, TaskKind};
+use spot_model::{
+    Answer, HostName, ObservedReplication, Question, SentMinute, StampedAnswer, TaskKind,
+};
 use spot_policy::Inhibitor;
 
 use crate::facts::Facts;
@@ -32,11 +34,22 @@ pub fn since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 
 /// What must be read to judge the traffic of `host`; nothing while the last reading is recent.
 pub fn due_questions(facts: &Facts<'_>, host: &HostName) -> Vec<Question> {
-    let history = Question::HostTraffic(host.clone());
-    if facts.seen.age(&history).is_some_and(|age| age < READ_EVERY) {
+    if age_of_reading(facts, host).is_some_and(|age| age < READ_EVERY) {
         return Vec::new();
     }
-    vec![history, Question::Replications]
+    vec![Question::HostTraffic(host.clone()), Question::Replications]
+}
+
+/// How old the last reading of the history is, unless it has expired or is of an earlier boot.
+pub fn age_of_reading(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
+    reading_of_this_boot(facts, host)?;
+    facts.seen.age(&Question::HostTraffic(host.clone()))
+}
+
+fn reading_of_this_boot<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a StampedAnswer> {
+    let record = facts.ledger.host(host);
+    let read = facts.seen.answers.get(&Question::HostTraffic(host.clone()))?;
+    (record.member && record.since <= Some(read.asked.civil)).then_some(read)
 }
 
 /// Whether the guests of `host` are leaving it, or have just left. Its history then still shows their
@@ -84,9 +97,7 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for host in facts.policy.hosts().keys().filter(|host| !facts.is_leaving(host)) {
         let record = facts.ledger.host(host);
-        let read = facts.seen.answers.get(&Question::HostTraffic(host.clone()));
-        let is_of_this_boot = |asked| record.member && record.since <= Some(asked);
-        let Some(read) = read.filter(|read| is_of_this_boot(read.asked.civil)) else { continue };
+        let Some(read) = reading_of_this_boot(facts, host) else { continue };
 
         let Ok(Answer::HostTraffic(minutes)) = &read.answer else { continue };
         let Some(sends) = is_use(minutes, record.booted, &copies(facts, host)) else { continue };

@@ -212,11 +212,7 @@ fn no_traffic(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     }
 
     traffic::due_questions(ctx, host).into_iter().for_each(|question| ctx.ask(question));
-    if ctx.seen.age(&Question::HostTraffic(host.clone())).is_some() {
-        Ok(())
-    } else {
-        Err(Blocker::AwaitingData)
-    }
+    if traffic::age_of_reading(ctx, host).is_some() { Ok(()) } else { Err(Blocker::AwaitingData) }
 }
 
 fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
