@@ -112,9 +112,12 @@ impl Ledger {
         job: &str,
         now: Timestamp,
     ) -> bool {
-        let is_about_to_begin =
-            self.host(host).member && self.backups.awaited(now).any(|(due, _)| due.id == job);
-        !self.backups.wakes.is_up_to_date(host, job) && !is_about_to_begin
+        !self.backups.wakes.is_up_to_date(host, job) && !self.awaits_run(host, job, now)
+    }
+
+    /// Whether `host` is on in the minutes in which PVE's scheduler begins a run of `job`.
+    pub fn awaits_run(&self, host: &HostName, job: &str, now: Timestamp) -> bool {
+        self.host(host).member && self.backups.awaited(now).any(|(due, _)| due.id == job)
     }
 }
 

@@ -55,6 +55,16 @@ const CASES: &[Case] = &[
         never_says: &["may not be powered off now"],
     },
     Case {
+        story: "a-backup-of-seconds-keeps-its-host-on-until-all-have-begun",
+        says: &["power off host2"],
+        never_says: &["may not be powered off now"],
+    },
+    Case {
+        story: "an-announced-power-off-allows-for-the-watchdog",
+        says: &["host2 will be powered off at", " or later"],
+        never_says: &[],
+    },
+    Case {
         story: "a-backup-server-needs-the-nas",
         says: &["a backup needs it"],
         never_says: &["it was requested"],

@@ -109,7 +109,8 @@ impl Run for UpkeepRun<'_> {
         let UpkeepRun { ledger, job, now, at, .. } = *self;
         let is_present_run = ledger.backups.has_fallen_due(&job.id, at, now);
         let is_outdated = if is_present_run {
-            !ledger.backups.is_up_to_date(host, &job.id)
+            // After a backup of seconds, the safety check still waits for the run to begin everywhere.
+            !ledger.backups.is_up_to_date(host, &job.id) || ledger.awaits_run(host, &job.id, now)
         } else {
             ledger.is_outdated_after_present_run(host, &job.id, now)
         };

@@ -9,7 +9,7 @@
 pub(in crate::plan) mod answers;
 pub(in crate::plan) mod backups;
 pub(in crate::plan) mod ceph;
-mod ha;
+pub(in crate::plan) mod ha;
 mod replication;
 pub(in crate::plan) mod served;
 pub(in crate::plan) mod tasks;

@@ -17,6 +17,7 @@ use crate::facts::usage::activity::{WATCHES_FOR, use_state};
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::facts::usage::waits;
 use crate::ledger::{Lease, OnKind};
+use crate::plan::constraints::inhibit::ha::watchdog_delay;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::stay::{
     SHORTEST_VOTE_TURN, is_manual, may_end_early, was_rebooted_in,
@@ -172,7 +173,10 @@ impl ForeseenStay {
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let early_end = early_end::of_lease(ctx, host, reason).unwrap_or(Timestamp::MAX);
-            let delay = unknown_upkeep(ctx, host, stay.latest_end);
+            // The wait for the watchdog begins only after that for the guests.
+            let watchdog = watchdog_delay(ctx, host).map(|delay| USE_KNOWN_WITHIN + delay);
+            let delay =
+                unknown_upkeep(ctx, host, stay.latest_end).max(watchdog.unwrap_or_default());
             ForeseenStay {
                 earliest_end: stay.earliest_end.min(early_end),
                 latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),

@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::{Answer, HaStatus, HostName, Question, Vmid};
+use spot_policy::Inhibitor;
 
 use super::DrainPhase;
 use super::answers::{FAILURE_RENEWED_AFTER, Subject, judge_answer};
@@ -112,6 +113,16 @@ fn remains_active(
 
 fn leaves_with_drain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     ctx.ledger.has_request_for(guest.vmid) || must_leave(ctx, guest) != Ok(None)
+}
+
+/// How long the watchdog may delay the next power-off of `host` after its guests have left.
+pub fn watchdog_delay(ctx: &PlanContext<'_>, host: &HostName) -> Option<Duration> {
+    let is_inhibited = ctx
+        .policy
+        .host(host)
+        .is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Ha));
+    let has_service = ctx.running_on(host).any(|guest| guest.ha.is_some());
+    (is_inhibited && has_service).then_some(WATCHDOG_IDLE_DELAY)
 }
 
 /// When the HA manager closes its watchdog, if a guest has left the host lately.
