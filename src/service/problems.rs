@@ -149,14 +149,18 @@ impl ProblemList {
     /// Notes the circumstances that only a policy can show.
     fn look_closer(&mut self, outcomes: &Outcomes<'_>, here: &Here) {
         let Outcomes { seen, ledger, plan, .. } = *outcomes;
-        let tracked = || self.tracker.tracked.values();
         let circumstances = &mut self.circumstances;
 
         circumstances.unread_guests.retain(|guest| !proof::signals_are_read(*guest, outcomes));
-        circumstances.freed_guests = tracked()
-            .filter_map(proof::immobile_guest)
-            .filter(|guest| proof::lets_host_sleep(*guest, outcomes))
-            .collect();
+        for tracked in self.tracker.tracked.values() {
+            if let Some(guest) = proof::immobile_guest(tracked)
+                && let Some(host) = &tracked.problem.host
+                && proof::lets_host_sleep(guest, outcomes)
+            {
+                circumstances.freed_guests.push(guest);
+                self.sleeps.forget_missed(host);
+            }
+        }
         circumstances.unreachable = seen
             .send_failures
             .keys()

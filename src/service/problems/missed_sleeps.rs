@@ -146,6 +146,13 @@ impl MissedSleeps {
         }
     }
 
+    /// The owner has removed what kept `host` on, so the sleeps that it has cost need no warning.
+    pub fn forget_missed(&mut self, host: &HostName) {
+        if let Some(nights) = self.records.hosts.get_mut(host) {
+            nights.forget_missed();
+        }
+    }
+
     /// Counts one turn, and returns whether `host` is losing time on yet another day in a row.
     pub fn loses_time_daily(
         &mut self,

@@ -161,6 +161,10 @@ impl HostNights {
         self.undecided = None;
     }
 
+    pub fn forget_missed(&mut self) {
+        self.missed.clear();
+    }
+
     pub fn note_late(&mut self) {
         self.late_night = self.night.as_ref().map(|night| night.began).or(self.late_night);
     }
