@@ -856,11 +856,11 @@ fn a_lease_is_announced_once_half_an_hour_before_it_ends() {
 fn an_announcement_is_not_repeated_after_a_start_without_the_cluster() {
     let announced = |minute| on_for(minute, "by_hand", at(1_800));
     let mut outbox = outbox(Severity::Warning);
-    assert_eq!(describe(&mut outbox, (0..3).map(announced)).len(), 1);
+    assert_eq!(describe(&mut outbox, (15..18).map(announced)).len(), 1);
 
     outbox.restart();
-    let unseen = (3..8).map(|minute| Status::blank(at(60 * minute)));
-    let story = unseen.chain([well(8 * 60)]).chain((9..20).map(announced));
+    let unseen = (18..23).map(|minute| Status::blank(at(60 * minute)));
+    let story = unseen.chain([well(23 * 60)]).chain((24..29).map(announced));
     assert_eq!(describe(&mut outbox, story), [""; 0]);
 }
 

@@ -122,10 +122,10 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 13).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 14).unwrap();
 
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 13"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 14"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, UNDONE_WITHIN};
 use spot_planner::ledger::QUICK_RESTART;
-use spot_planner::status::{Phase, Problem, ProblemKey, Severity, Status};
+use spot_planner::status::{Problem, ProblemKey, Severity, Status};
 
 use super::circumstances::Circumstances;
 use super::tracked::{Ending, Reading, Tracked};
@@ -194,7 +194,7 @@ impl Tracker {
         let due = due.filter(|tracked| tracked.delay.due <= now);
         // Events follow in a round of their own, and join what the first round has raised.
         let just_raised = self.tracked.values().filter(|tracked| {
-            tracked.phase() == Phase::Open && tracked.problem.raised == Some(now)
+            class == Class::Event && tracked.is_open() && tracked.problem.raised == Some(now)
         });
         let Some(highest) = due.chain(just_raised).map(|tracked| tracked.problem.severity).max()
         else {

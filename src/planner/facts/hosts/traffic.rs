@@ -47,9 +47,8 @@ pub fn age_of_reading(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
 }
 
 fn reading_of_this_boot<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a StampedAnswer> {
-    let record = facts.ledger.host(host);
     let read = facts.seen.answers.get(&Question::HostTraffic(host.clone()))?;
-    (record.member && record.since <= Some(read.asked.civil)).then_some(read)
+    (facts.ledger.host(host).since <= Some(read.asked.civil)).then_some(read)
 }
 
 /// Whether the guests of `host` are leaving it, or have just left. Its history then still shows their
@@ -97,7 +96,9 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for host in facts.policy.hosts().keys().filter(|host| !facts.is_leaving(host)) {
         let record = facts.ledger.host(host);
-        let Some(read) = reading_of_this_boot(facts, host) else { continue };
+        let (true, Some(read)) = (record.member, reading_of_this_boot(facts, host)) else {
+            continue;
+        };
 
         let Ok(Answer::HostTraffic(minutes)) = &read.answer else { continue };
         let Some(sends) = is_use(minutes, record.booted, &copies(facts, host)) else { continue };
