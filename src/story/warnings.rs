@@ -96,9 +96,21 @@ pub fn unexpected_warnings(story: &Story, recording: &Recording) -> Vec<String> 
 
 /// The complaint about a story without faults in which a backup has failed and nobody was warned.
 pub fn unreported_backup_failure(story: &Story, recording: &Recording) -> Option<String> {
+    use BlockCode::*;
+    const ABOUT_BACKUPS: &[BlockCode] = &[
+        BackupFailed,
+        BackupHeldOff,
+        BackupHibernated,
+        BackupLost,
+        BackupMissed,
+        BackupStopsGuest,
+        BackupStuck,
+        BackupWake,
+    ];
+
     let failed = recording.tally.backup_errors;
     let was_warned =
-        recording.warnings.iter().any(|(_, alert)| alert.code.as_str().starts_with("backup_"));
+        recording.warnings.iter().any(|(_, alert)| ABOUT_BACKUPS.contains(&alert.code));
     (failed > 0 && !was_warned && !injects_faults(story))
         .then(|| format!("{failed} backups have failed, and spot sent no warning about a backup"))
 }

@@ -14,7 +14,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("starts of one guest by", "planner/facts/guests/hook_scripts", "SCRIPT_RUNS_FOR"),
     ("power-offs that are cancelled", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
-    ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
+    ("open problems", "service/problems/tracker", "PROBLEMS_AT_MOST"),
     ("the wait of a test wake", "planner/facts/hosts/ways", "TEST_WAKE_BEGINS_WITHIN"),
     ("a test wake", "planner/facts/hosts/ways", "TEST_WAKE_TIMEOUT"),
     ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),

@@ -492,7 +492,8 @@ fn reports_only_report() {
     // Only reports read these entries.
     const OWN_ENTRIES: [(&str, &str); 2] =
         [("reports/lost_backups.rs", "BackupJudged"), ("problems/raised.rs", "ProblemRaised")];
-    const MAKES_ENTRIES: [&str; 4] = ["<Entry>", "-> Entry", ".entries.push(", ".entries.extend("];
+    const MAKES_ENTRIES: [&str; 5] =
+        ["Vec<Entry>", "Option<Entry>", "-> Entry", ".entries.push(", ".entries.extend("];
     const PLANS: [&str; 5] =
         ["PlanDraft", "StageOutput::moving(", "PlannedMove {", ".moves.push(", "&mut Ledger"];
 
