@@ -65,6 +65,11 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "a-pinned-guest-with-hours-keeps-its-backup-wake",
+        says: &["these backup jobs need host3"],
+        never_says: &["no longer needs a wake"],
+    },
+    Case {
         story: "a-backup-server-needs-the-nas",
         says: &["a backup needs it"],
         never_says: &["it was requested"],

@@ -124,11 +124,13 @@ impl<'a> Guest<'a> {
         self.rule.is_some_and(|rule| rule.otherwise.interrupts())
     }
 
-    /// Whether it is down already, or sleeps with its host because its rule prefers no other one.
-    /// This is known without its configuration, which is read only shortly before a sleep.
+    /// Whether it is down already, or will be down on its host when that sleeps, because its rule
+    /// allows no other one. This is known without its configuration.
     pub fn stays_with_host(self) -> bool {
         let has_no_other_host = self.preferred_hosts().iter().all(|host| *host == self.host);
-        !self.phase.may_be_up() || (has_no_other_host && self.may_sleep_with_host())
+        !self.phase.may_be_up()
+            || (has_no_other_host && self.may_sleep_with_host())
+            || (self.pinned() && self.has_schedule())
     }
 
     /// Whether its rule lets it shut down when its host sleeps.
