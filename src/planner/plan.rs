@@ -319,12 +319,13 @@ fn act_as_far_as_safe(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mu
         stop_and_move(draft, plan, collected);
         let ctx = &draft.context();
         report_and_look_ahead(ctx, plan, collected);
-        let voters = &plan.reports.outlook;
-        let changes = backups::wakes::changes(ctx, voters, &collected.blocked);
-        collected.entries.extend(changes);
+        collected.entries.extend(backups::wakes::changed_needs(ctx, &plan.reports.outlook));
         drop_unwanted(ctx, collected, |_| true)
     };
     collected.add(dropped);
+
+    // A host is also used while nothing may be stopped.
+    collected.entries.extend(backups::wakes::new_uses(&draft.context(), &collected.blocked));
 }
 
 /// The findings and outlooks that are made even in a turn in which nothing may be moved.

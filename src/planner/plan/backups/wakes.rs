@@ -141,8 +141,8 @@ fn job_needs(ctx: &PlanContext<'_>, voters: &Outlook, host: &HostName) -> JobNee
     by_job
 }
 
-/// What is new for the journal. `blocked` are the objections of this turn.
-pub fn changes(ctx: &PlanContext<'_>, voters: &Outlook, blocked: &[Blocked]) -> Vec<Entry> {
+/// The hosts that the jobs need otherwise than the journal says.
+pub fn changed_needs(ctx: &PlanContext<'_>, voters: &Outlook) -> Vec<Entry> {
     let known = &ctx.ledger.backups.wakes;
     let mut entries = Vec::new();
     for host in ctx.policy.hosts().keys() {
@@ -165,7 +165,6 @@ pub fn changes(ctx: &PlanContext<'_>, voters: &Outlook, blocked: &[Blocked]) -> 
         if has_other_needs || guests != known_guests || targets != known.targets_on(host) {
             entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs, guests, targets });
         }
-        entries.extend(use_since_backup(ctx, host, blocked));
     }
     entries
 }
@@ -193,6 +192,11 @@ fn covered_guests(ctx: &PlanContext<'_>, host: &HostName, needs: &JobNeeds) -> C
         needs.contains_key(&job.id) || known.is_some_and(|known| known.contains_key(&job.id))
     };
     ctx.ledger.backups.jobs.iter().filter(is_followed).map(covered).collect()
+}
+
+/// The hosts whose use makes a backup due. `blocked` are the objections of this turn.
+pub fn new_uses(ctx: &PlanContext<'_>, blocked: &[Blocked]) -> Vec<Entry> {
+    ctx.policy.hosts().keys().filter_map(|host| use_since_backup(ctx, host, blocked)).collect()
 }
 
 /// A guest that keeps its host on after a backup earns one more. If it did so each time, its own
