@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use spot_model::Vmid;
 
 use crate::diary::{Diary, Subject, Warning};
+use crate::hibernation::DESKTOP;
 use crate::home::{Home, Host, Shape, chance, pick};
 use crate::house::story_with;
 use crate::idle_guests::{self, BUSY_AT_TIMES, NEVER_IDLE, NOISY, PEAKING, QUIET};
@@ -184,6 +185,9 @@ impl NoisyHome {
     }
 
     fn what_is_false(&self, diary: &Diary, sent: &Warning) -> Option<String> {
+        if self.is_kept_on_for_storage(diary, sent) {
+            return None;
+        }
         if self.noisy.is_empty() || sent.host != Some(self.host) {
             return Some("is about a host without a noisy guest".to_owned());
         }
@@ -208,6 +212,22 @@ impl NoisyHome {
                 (true, true) | (false, false) => None,
             }
         })
+    }
+
+    /// Whether a warning rightly says that the server of the desktop's disk misses its sleep too,
+    /// because the desktop runs on beside a noisy guest.
+    fn is_kept_on_for_storage(&self, diary: &Diary, sent: &Warning) -> bool {
+        let server = self.home.desktop.and_then(|desktop| desktop.storage_host);
+        let Some(server) = server.filter(|server| sent.host == Some(*server)) else { return false };
+
+        let has_stayed_up = |subject| {
+            diary.times_up(subject).any(|up| up.start + WHOLE_DAY <= sent.at && sent.at <= up.end)
+        };
+        !self.noisy.is_empty()
+            && diary.is_about(sent, Subject::Guest(DESKTOP))
+            && [Subject::Host(server), Subject::Host(self.host), Subject::Guest(DESKTOP)]
+                .into_iter()
+                .all(has_stayed_up)
     }
 
     /// What is wrong with how the owner was warned, which was due at the `deadline`.
