@@ -206,6 +206,19 @@ fn a_reply_names_the_times_and_the_host_of_the_forecast() {
     }
 }
 
+#[test]
+fn a_waiting_down_is_not_said_to_wait_for_a_guest_in_use() {
+    let said = Said::of_story("a-waiting-down-does-not-wait-for-a-use");
+
+    let statuses = said.statuses.take();
+    let commands = statuses.iter().flat_map(|status| &status.commands).flatten();
+    let mut sentences = said.replies.take();
+    sentences.extend(commands.map(|command| command.sentence.to_string()));
+
+    assert!(sentences.iter().any(|line| line.contains("can go off from")), "{sentences:#?}");
+    assert!(sentences.iter().all(|line| !line.contains("is in use")), "{sentences:#?}");
+}
+
 /// A VM on host3 that is too large for host1.
 const BIG_VM: &str = "
 hosts: [{ name: host3, state: on }]

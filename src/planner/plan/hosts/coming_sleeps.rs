@@ -127,16 +127,15 @@ pub(in crate::plan) fn report(
         let voters_then =
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
         let may_get_vote = voters_then.contains(&host);
-        let waits = !is_next_sleep_overridden(ctx, host);
         let awaited_guests: Vec<_> = awaited_guests(ctx, host)
-            .filter(|guest| waits && use_state(ctx, *guest).is_in_use())
+            .filter(|guest| use_state(ctx, *guest).is_in_use())
             .map(|guest| guest.vmid)
             .collect();
         let awaits_requested_guest = awaited_guests.iter().any(|vmid| {
             let record = ctx.ledger.guest(*vmid);
             record.is_only_requested() || record.started_manually
         });
-        let awaits_measurement = waits
+        let awaits_measurement = !is_next_sleep_overridden(ctx, host)
             && ctx.running_on(host).any(|guest| {
                 waits::delays_sleep(ctx, guest) && awaits_first_measurement(ctx, guest)
             });

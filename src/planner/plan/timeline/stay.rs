@@ -22,6 +22,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::stay::{
     SHORTEST_VOTE_TURN, is_manual, may_end_early, was_rebooted_in,
 };
+use crate::plan::placement::postponement::is_next_sleep_overridden;
 use crate::reasons::idle::early_end;
 use crate::reasons::{Reason, ReasonSource};
 
@@ -260,8 +261,9 @@ pub(in crate::plan) fn awaited_guests<'a>(
     ctx: &PlanContext<'a>,
     host: &HostName,
 ) -> impl Iterator<Item = Guest<'a>> {
+    let waits = !is_next_sleep_overridden(ctx, host);
     ctx.running_on(host).filter(move |guest| {
-        use_state(ctx, *guest) != UseState::Unused && waits::delays_sleep(ctx, *guest)
+        waits && use_state(ctx, *guest) != UseState::Unused && waits::delays_sleep(ctx, *guest)
     })
 }
 
