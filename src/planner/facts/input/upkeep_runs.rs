@@ -74,8 +74,16 @@ impl UpkeepRun<'_> {
         let rules = self.policy.upkeep_backups.iter().filter(|rule| {
             rule.for_backups.as_ref().map(|jobs| &jobs.storage) == self.job.storage.as_ref()
         });
-        let is_spared = |host: &&HostName| self.is_left_off(host) || !self.wakes(host);
+        let is_spared = |host: &&HostName| {
+            self.is_left_off(host) || self.has_missed_beginning(host) || !self.wakes(host)
+        };
         rules.flat_map(|rule| &rule.hosts).filter(is_spared).cloned().collect()
+    }
+
+    /// Whether a time off has ended only after the run began. PVE makes up for none of it.
+    fn has_missed_beginning(self, host: &HostName) -> bool {
+        let record = self.ledger.host(host);
+        !record.member && record.ends_of_times_off().any(|end| self.at < end && end <= self.now)
     }
 
     /// A host that a person has shut down may have its case open. Only its next window ends that.

@@ -12,7 +12,7 @@ use spot_policy::Policy;
 use super::host::{Assumption, HostOutlook};
 use super::hours::spans;
 use super::layers::CourseHours;
-use super::stay::{Ending, ForeseenStay};
+use super::stay::{Ending, ForeseenStay, StaySource};
 use super::uncertain::{ASSUMED_BACKUP, for_backup};
 use super::votes::Outlook;
 use crate::facts::input::later_backups::with_later_runs;
@@ -139,7 +139,14 @@ pub(super) fn add_stays(outlook: &mut Outlook, wakes: &[BackupWake], now: Timest
         let lead = host.backup_leads.get(&wake.rule).copied();
         let open = ForeseenStay::open(wake.at, OnKind::Upkeep, wake.title.clone());
         let mut stay = for_backup(ForeseenStay { lead, ..open }, wake.at, wake.ended, now);
-        if !wake.is_certain {
+
+        // A host that misses the beginning of a run is not woken for the rest of it.
+        let is_missed =
+            host.pauses_against_demand.iter().any(|pause| pause.contains(&wake.at.max(now)));
+        if is_missed {
+            stay.source = StaySource::Delay;
+        }
+        if is_missed || !wake.is_certain {
             stay.earliest_end = stay.from;
         }
         host.stays.push(stay);

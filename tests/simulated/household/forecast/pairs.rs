@@ -36,6 +36,7 @@ const COMMANDS: &[(&str, &str)] = &[
 /// These pairs depend on fine points of the forecast, so CI's sample always has them.
 const DELICATE: &[&str] = &[
     "at12+drain+book_on",
+    "at19+down_for+up_other",
     "votes1+host2.hooks+host2.min_off",
     "votes1+host2.idle+host2.when",
     "votes1+host2.min_on+host3.cheapest",
