@@ -80,7 +80,7 @@ impl UpkeepRun<'_> {
         rules.flat_map(|rule| &rule.hosts).filter(is_spared).cloned().collect()
     }
 
-    /// Whether a time off has ended only after the run began. PVE makes up for none of it.
+    /// Whether `host` was still kept off when the run began, so that PVE has skipped the run there.
     fn has_missed_beginning(self, host: &HostName) -> bool {
         let record = self.ledger.host(host);
         !record.member && record.ends_of_times_off().any(|end| self.at < end && end <= self.now)

@@ -141,7 +141,7 @@ fn job_needs(ctx: &PlanContext<'_>, voters: &Outlook, host: &HostName) -> JobNee
     by_job
 }
 
-/// The hosts that the jobs need otherwise than the journal says.
+/// An entry for each host for which the needs of the jobs differ from the journal.
 pub fn changed_needs(ctx: &PlanContext<'_>, voters: &Outlook) -> Vec<Entry> {
     let known = &ctx.ledger.backups.wakes;
     let mut entries = Vec::new();
