@@ -6,6 +6,7 @@
 //! wake-up packets stay in memory.
 
 mod advice;
+mod args;
 mod backend;
 mod default_votes;
 mod draft_check;
@@ -28,6 +29,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use args::DemoArgs;
 use backend::{DemoBackend, Publications};
 use draft_check::DraftChecker;
 pub use draft_check::RunningDemo;
@@ -49,7 +51,7 @@ use summary::DemoSummary;
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::bundle::Bundle;
-use super::{DemoArgs, simulate};
+use super::simulate;
 use crate::connect::journal_error;
 use crate::terminal::output::{self, Console, Style};
 use crate::terminal::{Exit, hints};
