@@ -555,6 +555,32 @@ fn what_version_0_13_0_left_in_force_is_in_force_again() {
     assert!(ledger.guest(Vmid(300)).stopped().is_none());
 }
 
+#[test]
+fn what_version_0_14_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = run_on_journal("13", "7735cfc4610f", Duration::from_mins(20));
+
+    let expected = [
+        "host1 is awake: always_on",
+        "host2 is awake: nothing",
+        "host3 is awake: lease_awake",
+        "host3 awake for root until 2030-01-07T19:00:02.51593008Z: work",
+        "host4 is awake: at_work",
+        "host5 is resting: nothing",
+    ];
+    assert_in_force(expected.into_iter(), &status, &ledger);
+
+    let bookings = [
+        "host4 off for root from 2030-01-10T08:00:00Z until 2030-01-12T08:00:00Z",
+        "host5 on for root from 2030-01-12T14:00:00Z until 2030-01-12T18:00:00Z",
+    ];
+    assert_eq!(booked(&status), bookings);
+    assert!(status.hosts.iter().skip(1).all(|host| host.proven));
+    assert_problems_are_open(&status, &[("backup_missed", "2030-01-07T09:00:10.92494562Z", false)]);
+
+    let level = ledger.uses.idle_levels[&Vmid(300)].load();
+    assert_eq!(((level.cpu * 100.0).round(), level.sent_per_second), (12.0, 40_000.0));
+}
+
 fn started_on_request(status: &Status) -> Vec<u32> {
     status
         .guests

@@ -504,6 +504,21 @@ fn a_journal_of_schema_11_keeps_its_state() {
 }
 
 #[test]
+fn a_journal_of_schema_13_keeps_its_history() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("journal.db");
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals/13/journal.db");
+    std::fs::write(&path, std::fs::read(kept).unwrap()).unwrap();
+    let looked = Journal::read_only(&path).unwrap().replay().unwrap();
+
+    let store = Journal::open(&path, "homelab", "outside").unwrap();
+
+    assert_eq!(*store.ledger(), looked);
+    let history = Journal::read_only(&path).unwrap().history(&HistoryFilter::default());
+    assert_eq!(history.unwrap().len(), 169);
+}
+
+#[test]
 fn a_journal_of_schema_1_is_converted_completely() {
     let host2 = HostName::from("host2");
     let host3 = HostName::from("host3");
