@@ -22,7 +22,7 @@ use anyhow::Context;
 pub use changes::print_list as print_changes;
 use cluster::ClusterComparison;
 use cluster_view::ClusterView;
-pub use cluster_view::why_no_answer;
+pub use cluster_view::{journaled_uses, why_no_answer};
 pub use config_file::is_config_file;
 pub use diagnosis::Diagnosis;
 use schemars::JsonSchema;

@@ -154,6 +154,8 @@ pub enum ClusterCommand {
     Freeze(HostArgs),
     /// End the freeze of a host
     Unfreeze(HostArgs),
+    /// Say that a guest's present load is its idle load, so that it no longer keeps its host on
+    Learn(LearnArgs),
     /// Power a host off and on once, to test that it wakes
     TestWake(HostWaitArgs),
     /// Show what spot does next, and what is blocked
@@ -256,6 +258,16 @@ pub struct SkipArgs {
     /// Skip each window that is still to begin on this day: today, tomorrow, Sat or YYYY-MM-DD
     #[arg(value_name = "DAY", value_parser = parse::Day::parse)]
     pub day: Option<parse::Day>,
+}
+
+#[derive(Debug, Args)]
+pub struct LearnArgs {
+    /// A guest, by its number or name. It must have had its present load for an hour
+    #[arg(value_name = "GUEST", value_parser = parse::guest)]
+    pub guest: GuestRef,
+    /// Take this back, so that the load counts as use again
+    #[arg(long)]
+    pub forget: bool,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -514,6 +526,7 @@ fn only_asks_service(command: &ClusterCommand) -> bool {
         | ClusterCommand::Release(_)
         | ClusterCommand::Freeze(_)
         | ClusterCommand::Unfreeze(_)
+        | ClusterCommand::Learn(_)
         | ClusterCommand::Reload(_)
         | ClusterCommand::TestWake(_) => true,
         ClusterCommand::History(_)
@@ -537,6 +550,7 @@ fn needs_service_view(command: &ClusterCommand) -> bool {
             | ClusterCommand::Undo(_)
             | ClusterCommand::Release(_)
             | ClusterCommand::Drain(_)
+            | ClusterCommand::Learn(_)
             | ClusterCommand::TestWake(_)
     )
 }
@@ -626,6 +640,12 @@ async fn run_cluster_command(
         }
         ClusterCommand::Unfreeze(HostArgs { host }) => {
             execute(Command::Unfreeze { host: host.clone() }, Wait::No).await
+        }
+        ClusterCommand::Learn(LearnArgs { guest, forget: false }) => {
+            execute(Command::Learn { guest: guest.clone() }, Wait::No).await
+        }
+        ClusterCommand::Learn(LearnArgs { guest, forget: true }) => {
+            execute(Command::ForgetIdleLoad { guest: guest.clone() }, Wait::No).await
         }
         ClusterCommand::Notify => notify::notify(config()?).await,
         ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,

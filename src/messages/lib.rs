@@ -11,6 +11,7 @@ mod codes;
 mod commands;
 mod durations;
 mod entries;
+mod idle_load;
 mod machines;
 mod page;
 mod policies;
@@ -37,6 +38,7 @@ pub use codes::{BlockCode, ModeCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
 pub use durations::{about, exactly, length};
 pub use entries::EntryKind;
+pub use idle_load::ROWS as IDLE_LOAD;
 pub use machines::ROWS as MACHINES;
 pub use page::ROWS as PAGE;
 pub use policies::{NOTHING, ROWS as POLICIES};
@@ -56,11 +58,12 @@ pub use week::ROWS as WEEK;
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 16] = [
+pub const TABLES: [(&str, &[Row]); 17] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
     ("reasons", REASONS),
+    ("idle_load", IDLE_LOAD),
     ("machines", MACHINES),
     ("replies", REPLIES),
     ("quorum", QUORUM),

@@ -72,7 +72,7 @@ pub const ROWS: &[Row] = &[
     ("at_work/guest", "guest {guest} is in use", ""),
     ("at_work/limit", "{use_of_guest}, and keeps the host on until {end} at the latest", ""),
     ("at_work/was", "guest {guest} was in use a moment ago", ""),
-    ("at_work/may", "guest {guest} was busy recently, and may be in use", ""),
+    ("at_work/may", "spot checks whether guest {guest} is in use", ""),
     ("at_work/unwatched", "spot has just started, and checks whether guest {guest} is in use", ""),
     (
         "at_work/out_of_reach",

@@ -200,6 +200,9 @@ const fn verb(text: &[u8], at: usize) -> Verb {
     if end_of_word(text, at, "undo {host} --from").is_some() {
         return Verb::CancelBooking;
     }
+    if end_of_word(text, at, "learn {guest}").is_some() {
+        return Verb::Learn;
+    }
 
     let mut index = 0;
     while index < Verb::ALL.len() {
@@ -313,7 +316,8 @@ pub(crate) fn offering(text: &str, values: &[(&str, Value<'_>)]) -> Text {
 
         let begins = written.text.len();
         write(&mut written, &text[open + 1..close], values);
-        let command = SuggestedCommand { verb, host: filled("{host}", values), until };
+        let guest = filled("{guest}", values).parse().ok().filter(|_| verb == Verb::Learn);
+        let command = SuggestedCommand { verb, host: filled("{host}", values), guest, until };
         written.offers.push((begins..written.text.len(), command));
         done = close + 1;
     }
@@ -344,7 +348,8 @@ mod tests {
         let end = ", until [spot down {host}] spot down nas";
         let said = text!(REPLIES, "up", host = "nas", length = "1 h", end, guests);
 
-        let undrain = SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), until: true };
+        let undrain =
+            SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), guest: None, until: true };
         let first = format!("nas will be on for 1 h{end}, drained ");
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
         assert_eq!(said.pieces(), pieces);

@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What can be asked for one host, on the command line and on the page.
+/// What can be asked for one host or guest, on the command line and on the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verb {
     Up,
@@ -30,9 +30,12 @@ pub enum Verb {
     Freeze,
     Unfreeze,
     TestWake,
+    /// `spot learn GUEST`
+    Learn,
 }
 
 impl Verb {
+    /// Those that take only a host.
     pub const ALL: [Verb; 9] = {
         use Verb::*;
         [Up, Down, Undo, Release, Drain, Undrain, Freeze, Unfreeze, TestWake]
@@ -50,6 +53,7 @@ impl Verb {
             Verb::Freeze => "freeze",
             Verb::Unfreeze => "unfreeze",
             Verb::TestWake => "test-wake",
+            Verb::Learn => "learn",
         }
     }
 }
@@ -58,7 +62,9 @@ impl Verb {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SuggestedCommand {
     pub verb: Verb,
+    /// Empty if the command is for a guest.
     pub host: String,
+    pub guest: Option<u32>,
     /// It is given as an end: `[until spot undrain {host}]`.
     pub until: bool,
 }
@@ -186,6 +192,11 @@ impl Text {
         }
         pieces.push((&self[after..], None));
         pieces
+    }
+
+    /// The guests for which it offers `spot learn`.
+    pub fn guests_to_learn(&self) -> impl Iterator<Item = u32> {
+        self.0.offers.iter().filter_map(|(_, offer)| offer.guest)
     }
 
     /// Takes precedence over [`values::Plain`], so a text keeps its spans inside another.

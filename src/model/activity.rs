@@ -1,6 +1,6 @@
 //! What the service has seen of the load of guests and hosts in earlier observations.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -115,7 +115,7 @@ pub struct LoadRecord {
     pub ended_gap: Option<(LoadGap, Timestamp)>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,
-    /// Since when it has had one of its usual peaks, which is load only if it lasts.
+    /// Since when it has had a peak that is taken for idle load, unless it lasts.
     pub peak_since: Option<Timestamp>,
     /// Until when it was in use.
     pub last_use: Option<Timestamp>,
@@ -130,49 +130,45 @@ pub struct IdleWatch {
     pub asked: Option<Timestamp>,
     /// What the last history that could be read has shown.
     pub history: Option<HistorySummary>,
+    /// Why the last one could not be read.
+    pub unreadable: Option<String>,
     pub peaks: PeakWatch,
 }
 
-/// What the history of a guest says about its idle load.
+/// What the last week in which a guest ran says about its idle load.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct HistorySummary {
     /// Its lowest steady load.
     pub level: GuestLoad,
-    /// For how long it has run in all.
+    /// How much of that week the history has.
     pub ran_for: Duration,
-    /// The end of its last run of a whole day or more.
-    pub day_ended: Option<Timestamp>,
+    /// In that time it ran for a whole day without a break.
+    pub has_whole_day: bool,
 }
 
-/// The short peaks of a guest's CPU usage, hour by hour.
-#[derive(Clone, Debug, Default, PartialEq)]
+/// The short peaks of a guest's CPU usage, and its average.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct PeakWatch {
-    /// The load that it has now.
-    pub load: Option<CpuLoad>,
-    /// When its last load ended.
-    pub load_ended: Option<Timestamp>,
-    /// The present hour, and its beginning.
-    pub hour: Option<(Timestamp, PeakHour)>,
-    /// The last hours in which it ran, oldest first.
-    pub hours: VecDeque<PeakHour>,
-    /// For how many hours it has been watched without a break.
-    pub unbroken_hours: usize,
+    /// When it last had one, unless that load has lasted.
+    pub last: Option<Timestamp>,
+    /// The peaks that were taken for idle load, as they would have counted otherwise.
+    pub passed_over: LoadRecord,
+    /// Until when its start or a backup has loaded it.
+    pub hidden_until: Option<Timestamp>,
+    pub reading: Option<MinutesReading>,
 }
 
-/// Load that was seen in every observation from `since` on.
+/// The last minutes of a guest in PVE's history.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct CpuLoad {
-    pub since: Timestamp,
-    /// What it makes of its hour if it ends now.
-    pub counts_as: PeakHour,
+pub struct MinutesReading {
+    pub asked: Timestamp,
+    /// `None` if they could not be read.
+    pub cpu: Option<CpuMinutes>,
 }
 
-/// What an hour has shown. Of two things in one hour, the greater counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum PeakHour {
-    Quiet,
-    /// Other load, or a gap in the measurements, may have hidden its peaks.
-    Hidden,
-    /// Peaks of up to this percentage have counted as use.
-    Peaks(u32),
+/// So many minutes, and the sum of the shares of its processors that a guest used in them.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct CpuMinutes {
+    pub count: u32,
+    pub sum: f64,
 }

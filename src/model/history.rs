@@ -1,12 +1,17 @@
 //! The past load of guests and hosts, as PVE has recorded it.
 
+use std::collections::BTreeMap;
+use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::list;
 
-/// A host has load of its own while it sends this much more than its guests. A film takes 250 kB/s
+use super::Vmid;
+
+/// A host is busy while it sends or receives this much more than its guests. A film takes 250 kB/s
 /// or more, and corosync a tenth of that.
-pub const HOST_SENT_BYTES_PER_SECOND: u64 = 200_000;
+pub const HOST_BUSY_BYTES_PER_SECOND: u64 = 200_000;
 
 /// What a guest draws.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -19,6 +24,36 @@ pub struct GuestLoad {
     pub sent_per_second: f64,
     /// The part which it receives.
     pub received_per_second: f64,
+}
+
+/// `12 % CPU and 40 kB/s sent`. Traffic of 1 kB/s or less is left out.
+impl fmt::Display for GuestLoad {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let disks = self.bytes_per_second - self.sent_per_second - self.received_per_second;
+        let rates = [
+            (self.sent_per_second, "sent"),
+            (self.received_per_second, "received"),
+            (disks, "of disk traffic"),
+        ];
+
+        let traffic = rates
+            .into_iter()
+            .filter(|(rate, _)| *rate > 1_000.0)
+            .map(|(rate, what)| format!("{} {what}", rate_in_words(rate as u64)));
+        let cpu = format!("{:.0} % CPU", self.cpu * 100.0);
+        f.write_str(&list(std::iter::once(cpu).chain(traffic)))
+    }
+}
+
+/// A measured rate, rounded: `12 kB/s`, `2.4 MB/s`.
+pub fn rate_in_words(bytes_per_second: u64) -> String {
+    let kilobytes = bytes_per_second.saturating_add(500) / 1_000;
+    if kilobytes < 1_000 {
+        return format!("{kilobytes} kB/s");
+    }
+
+    let tenths = (kilobytes + 50) / 100;
+    format!("{} MB/s", tenths as f64 / 10.0)
 }
 
 /// One step of a guest's history.
@@ -61,9 +96,18 @@ pub struct GuestHistory {
     pub cores: Option<u32>,
 }
 
-/// What a host has sent in the minute before `until`, beyond what its guests have sent.
+/// The network traffic of a host in the last hour, beyond that of its guests.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HostTraffic {
+    /// Oldest first.
+    pub minutes: Vec<TrafficMinute>,
+    /// The guests whose traffic could not be subtracted, each with the reason.
+    pub unreadable_guests: BTreeMap<Vmid, String>,
+}
+
+/// What a host has sent or received in the minute before `until`, whichever is more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SentMinute {
+pub struct TrafficMinute {
     pub until: Timestamp,
     pub bytes_per_second: u64,
 }

@@ -43,8 +43,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use activity::{
-    CpuLoad, GuestActivity, HistorySummary, IdleWatch, LoadFigures, LoadGap, LoadRecord,
-    LoadSample, LoadStretch, ObservedLogins, PeakHour, PeakWatch,
+    CpuMinutes, GuestActivity, HistorySummary, IdleWatch, LoadFigures, LoadGap, LoadRecord,
+    LoadSample, LoadStretch, MinutesReading, ObservedLogins, PeakWatch,
 };
 pub use backup::{
     BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage, BackupTarget, NeededHosts,
@@ -57,7 +57,7 @@ pub use guest::{
     ObservedGuest, PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
-pub use history::{GuestHistory, GuestLoad, HistoryStep, SentMinute, StepState};
+pub use history::{GuestHistory, GuestLoad, HistoryStep, HostTraffic, StepState, TrafficMinute};
 pub use hook::{HookPoint, HookRun};
 pub use host::{
     Cpu, HostName, Mac, Memory, ObservedHost, Readiness, ReportedStatus, Tier, WolTarget,
@@ -218,7 +218,11 @@ pub enum Question {
     Guest(Vmid),
     /// The past load of a guest, from the host that is asked first (`rrddata`).
     GuestHistory(Vmid),
-    /// What a host has sent in the last hour, from its own `rrddata` and that of its guests.
+    /// The same for the last day, in minutes or half hours.
+    GuestDay(Vmid),
+    /// The same for the last hour, in minutes.
+    GuestMinutes(Vmid),
+    /// The traffic of a host in the last hour, from its own `rrddata` and that of its guests.
     HostTraffic(HostName),
     /// Every replication job, read from every member.
     Replications,
@@ -284,8 +288,7 @@ pub enum Answer {
     WakeAddress(Option<Mac>),
     Guest(CowArc<GuestConfiguration>),
     GuestHistory(CowArc<GuestHistory>),
-    /// Oldest first.
-    HostTraffic(Vec<SentMinute>),
+    HostTraffic(HostTraffic),
     Replications(Replications),
     HaStatus(Box<HaStatus>),
     Ceph(Box<ObservedCeph>),

@@ -113,7 +113,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{CowArc, HostName, Hours, Vmid};
 pub use storages::{Experience, Server, ServerRecord, ServerRecords, StartNeeds};
 pub use undo_log::{Replaced, UndoLog};
-pub use uses::{IdleLevel, LastUse, Uses};
+pub use uses::{Confirmation, ConfirmedLevel, IdleLevel, LastUse, Uses};
 pub use voters::Voters;
 
 /// The number of measured durations kept per host and kind.

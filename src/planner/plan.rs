@@ -45,7 +45,7 @@ use placement::pool::{self, Readings, voters};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, may_end_early};
 use placement::postponement::{self, SleepWatches};
 pub use recent_objections::RecentObjections;
-pub use reports::guest_use::{GuestUse, rate_in_words};
+pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::{missed, moved_from_node};
 pub use reports::outcome::GuestOutcome;
 pub use reports::watchdog::{no_spare_vote_without, no_spare_vote_without_journal};
@@ -352,7 +352,7 @@ fn report_in_every_turn(
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
     let never_idle =
-        |vmid: &Vmid| Some((*vmid, reports::never_idle::by_journal(ctx, ctx.guest(*vmid)?)?));
+        |vmid: &Vmid| Some((*vmid, reports::never_idle::as_watched(ctx, ctx.guest(*vmid)?)?));
     plan.reports.never_idle = plan.reports.in_use.keys().filter_map(never_idle).collect();
 
     findings.extend(crate::facts::hosts::wake_card::obstacles_of_tested_hosts(ctx));

@@ -19,6 +19,7 @@ mod guest_refusals;
 mod guests;
 mod history;
 mod hosts;
+mod idle_load;
 mod local;
 mod next_switch;
 mod night;
@@ -56,6 +57,7 @@ pub use guests::{
 pub use history::{EntryView, History};
 use hosts::StatusInputs;
 pub use hosts::{BlockPlace, HostView, LeaseView, WakeAheadView, WakeView, state_and_since};
+pub use idle_load::LearnedLoadView;
 use jiff::Timestamp;
 pub use local::{GuestNames, LocalClock, guest_names, whole_day};
 pub use next_switch::NextSwitch;

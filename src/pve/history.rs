@@ -10,10 +10,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Deserialize;
-use spot_model::history::HOST_SENT_BYTES_PER_SECOND;
+use spot_model::history::HOST_BUSY_BYTES_PER_SECOND;
 use spot_model::{
-    GuestHistory, GuestKind, GuestLoad, HistoryStep, HostName, SentMinute, StepState, Vmid,
-    outside_time,
+    GuestHistory, GuestKind, GuestLoad, HistoryStep, HostName, HostTraffic, StepState,
+    TrafficMinute, Vmid, outside_time,
 };
 
 use super::client::{Client, ReadError, STORAGE_LIMIT};
@@ -25,6 +25,9 @@ const LONGEST_STEP: Duration = Duration::from_hours(3);
 const WEEK: Duration = Duration::from_hours(7 * 24);
 /// No answer covers more than a month, so a row this far from the middle one has a wrong date.
 const FARTHEST_ROW: Duration = Duration::from_hours(62 * 24);
+/// The network card of a host also counts the headers of its guests' packets, which is 4.5 % more on
+/// a bridge. So this multiple of their traffic is subtracted.
+const WITH_HEADERS: f64 = 1.1;
 
 /// PVE leaves out every value that it does not know.
 #[derive(Default, Deserialize)]
@@ -104,10 +107,26 @@ impl<'a> Source<'a> {
         Ok((self.rows("week", "AVERAGE").await?, "week"))
     }
 
-    /// The bytes per second that were sent in each minute of the last hour, by its end.
-    async fn sent(&self) -> Result<BTreeMap<Timestamp, u64>, ReadError> {
-        let rows = self.rows("hour", "AVERAGE").await?;
-        Ok(rows.iter().filter_map(|row| Some((row.end()?, amount(&row.netout)? as u64))).collect())
+    /// The network traffic in each minute of the last hour, by its end.
+    async fn traffic(&self) -> Result<BTreeMap<Timestamp, NetworkRates>, ReadError> {
+        let rates = |row: &Row| {
+            let received = amount(&row.netin).unwrap_or_default();
+            Some((row.end()?, NetworkRates { sent: amount(&row.netout)?, received }))
+        };
+        Ok(self.rows("hour", "AVERAGE").await?.iter().filter_map(rates).collect())
+    }
+}
+
+/// In bytes per second.
+struct NetworkRates {
+    sent: f64,
+    received: f64,
+}
+
+impl NetworkRates {
+    /// What is below zero counts as none.
+    fn greater(&self) -> u64 {
+        self.sent.max(self.received) as u64
     }
 }
 
@@ -125,40 +144,67 @@ impl Survey {
     }
 }
 
+/// How far back the history of a guest is read.
+#[derive(Clone, Copy)]
+pub(crate) enum TimeFrame {
+    Hour,
+    Day,
+    /// As far as its steps are short enough.
+    Longest,
+}
+
 /// The history of a guest without its peaks, which would take a further request.
 pub(crate) async fn of_guest(
     client: &Client,
     to: &HostName,
     node: &str,
     guest: (GuestKind, Vmid),
+    frame: TimeFrame,
 ) -> Result<GuestHistory, ReadError> {
-    let (averages, _) = Source::guest(client, to, node, guest).longest().await?;
+    let source = Source::guest(client, to, node, guest);
+    let averages = match frame {
+        TimeFrame::Hour => source.rows("hour", "AVERAGE").await?,
+        TimeFrame::Day => source.rows("day", "AVERAGE").await?,
+        TimeFrame::Longest => source.longest().await?.0,
+    };
     Ok(history(&averages, &[]))
 }
 
-/// What the host `node` has sent beyond its `guests`. PVE counts what leaves its physical network
-/// cards, which includes what its guests send to other machines. The guests are read only while the
-/// rest is enough to matter.
-pub(crate) async fn sent_by_host(
+/// The traffic of the host `node` beyond that of its `guests`. PVE counts what passes its physical
+/// network cards, which includes what its guests exchange with other machines. The guests are read
+/// only while the rest is enough to matter, and one that cannot be read counts as having none.
+pub(crate) async fn traffic_of_host(
     client: &Client,
     to: &HostName,
     node: &str,
     guests: &[(GuestKind, Vmid)],
-) -> Result<Vec<SentMinute>, ReadError> {
-    let mut own = Source { client, to, path: format!("/nodes/{node}/rrddata") }.sent().await?;
+) -> Result<HostTraffic, ReadError> {
+    let mut own = Source { client, to, path: format!("/nodes/{node}/rrddata") }.traffic().await?;
+    let mut unreadable_guests = BTreeMap::new();
 
-    for guest in guests {
-        if own.values().all(|rate| *rate < HOST_SENT_BYTES_PER_SECOND) {
+    for &(kind, vmid) in guests {
+        if own.values().all(|rates| rates.greater() < HOST_BUSY_BYTES_PER_SECOND) {
             break;
         }
-        for (until, sent) in Source::guest(client, to, node, *guest).sent().await? {
-            own.entry(until).and_modify(|rate| *rate = rate.saturating_sub(sent));
+
+        let minutes = Source::guest(client, to, node, (kind, vmid)).traffic().await;
+        let minutes = minutes.unwrap_or_else(|error| {
+            unreadable_guests.insert(vmid, error.into());
+            BTreeMap::new()
+        });
+        for (until, of_guest) in minutes {
+            own.entry(until).and_modify(|rates| {
+                rates.sent -= of_guest.sent * WITH_HEADERS;
+                rates.received -= of_guest.received * WITH_HEADERS;
+            });
         }
     }
-    Ok(own
-        .into_iter()
-        .map(|(until, bytes_per_second)| SentMinute { until, bytes_per_second })
-        .collect())
+
+    let minute = |(until, rates): (_, NetworkRates)| TrafficMinute {
+        until,
+        bytes_per_second: rates.greater(),
+    };
+    Ok(HostTraffic { minutes: own.into_iter().map(minute).collect(), unreadable_guests })
 }
 
 /// The rows whose step is short enough, each with its length and its end.

@@ -40,6 +40,8 @@ pub fn is_quick(question: &Question) -> bool {
         | Question::Certificates(_)
         | Question::QemuMachines(_)
         | Question::Guest(_)
+        | Question::GuestDay(_)
+        | Question::GuestMinutes(_)
         | Question::HostTraffic(_)
         | Question::Replications
         | Question::HaStatus
@@ -60,7 +62,10 @@ pub fn is_quick(question: &Question) -> bool {
 pub fn needs_cluster_poll(question: &Question, is_cluster_known: bool) -> bool {
     match question {
         Question::Guest(_) | Question::Replications => true,
-        Question::GuestHistory(_) | Question::HostTraffic(_) => true,
+        Question::GuestHistory(_)
+        | Question::GuestDay(_)
+        | Question::GuestMinutes(_)
+        | Question::HostTraffic(_) => true,
         // A request to a host that has just gone off might wake it.
         Question::CephLayout | Question::CephStatus => true,
         Question::Permissions
@@ -98,6 +103,8 @@ pub fn is_retried(question: &Question) -> bool {
         | Question::WakeAddress(_)
         | Question::Guest(_)
         | Question::GuestHistory(_)
+        | Question::GuestDay(_)
+        | Question::GuestMinutes(_)
         | Question::HostTraffic(_)
         | Question::Replications
         | Question::HaStatus
@@ -133,7 +140,9 @@ pub fn name(question: &Question) -> String {
         Question::BackupDefaults(host) => format!("backup defaults of {host}"),
         Question::WakeAddress(host) => format!("wake address of {host}"),
         Question::Guest(guest) => format!("configuration of guest {guest}"),
-        Question::GuestHistory(guest) => format!("the past load of guest {guest}"),
+        Question::GuestHistory(guest)
+        | Question::GuestDay(guest)
+        | Question::GuestMinutes(guest) => format!("the past load of guest {guest}"),
         Question::HostTraffic(host) => format!("the network traffic of {host}"),
         Question::Replications => "replication jobs".into(),
         Question::HaStatus => "the HA manager's status".into(),

@@ -24,6 +24,7 @@ use spot_model::{
 
 use super::client::{READ_LIMIT, ReadError};
 use super::evidence::ReportError;
+use super::history::TimeFrame;
 use super::question_kinds::{is_retried, name};
 use super::{JobContext, TASK_POLL_INTERVAL, api_name, equipment, evidence, tasks, wire};
 use crate::read_limiter;
@@ -194,7 +195,9 @@ impl<'a> ApiJob<'a> {
             Question::BackupDefaults(host) => self.backup_defaults(host).await,
             Question::WakeAddress(host) => self.wake_address(host).await,
             Question::Guest(guest) => self.guest(*guest).await,
-            Question::GuestHistory(guest) => self.guest_history(*guest).await,
+            Question::GuestHistory(guest) => self.guest_history(*guest, TimeFrame::Longest).await,
+            Question::GuestDay(guest) => self.guest_history(*guest, TimeFrame::Day).await,
+            Question::GuestMinutes(guest) => self.guest_history(*guest, TimeFrame::Hour).await,
             Question::HostTraffic(host) => self.host_traffic(host).await,
             Question::Replications => self.replications().await,
             Question::Ceph(host) => self.ceph(host).await.map(Box::new).map(Answer::Ceph),

@@ -157,9 +157,9 @@ pub fn send_notices(
             let zone = published.policy.as_ref().and_then(|policy| policy.zone());
             outbox.set_zone(zone.unwrap_or(&default_zone));
 
-            for mut notice in
-                due_notices(&mut outbox, &backlog.without_own_fault(&published.status))
-            {
+            let page_url = links.page_url.borrow().clone();
+            let status = backlog.without_own_fault(&published.status);
+            for mut notice in due_notices(&mut outbox, &status, page_url.as_deref()) {
                 for offer in &mut notice.offers {
                     offer.link = links.make(offer).await;
                 }
@@ -322,8 +322,8 @@ async fn back_off(
     let _ = tokio::time::timeout(length, urgent_arrives).await;
 }
 
-/// The notices to send after this turn.
-pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
+/// The notices to send after this turn. `page_url` is the address of the web UI.
+pub fn due_notices(outbox: &mut Outbox, status: &Status, page_url: Option<&str>) -> Vec<Notice> {
     let cluster = status.cluster.as_deref().unwrap_or("cluster");
     let clock = LocalClock { now: status.at, zone: outbox.zone().clone() };
     let contents = outbox.contents(status);
@@ -331,7 +331,11 @@ pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
 
     let mut notices = Vec::new();
     for content in &contents {
-        let notice = notice(cluster, &clock, &names, content);
+        let mut notice = notice(cluster, &clock, &names, content);
+        if let Some(page_url) = page_url.filter(|_| !notice.over) {
+            notice.text += &links::pages_for_learning(&content.alerts, page_url);
+        }
+
         let offers = ExtraHourOffer::all(&content.alerts, status);
         notices.push(Notice { offers, ..notice });
     }

@@ -31,6 +31,7 @@ mod history;
 mod hooks;
 mod host;
 mod host_controls;
+mod idle_load;
 mod login;
 mod metrics;
 mod monitors;

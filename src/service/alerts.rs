@@ -8,6 +8,7 @@
 
 mod events;
 mod power_off;
+mod risen_level;
 mod states;
 
 use std::time::Duration;

@@ -25,6 +25,7 @@ mod guest_refusals;
 mod instructions;
 mod job;
 mod knock;
+mod learn;
 mod lease;
 mod moved_requests;
 mod numbering;
@@ -215,6 +216,10 @@ impl CommandContext<'_> {
             }
             Command::StopGuest { guest } => {
                 self.stop_guest(self.guest_number(guest)?, requester)?
+            }
+            Command::Learn { guest } => self.learn(self.guest_number(guest)?, by)?,
+            Command::ForgetIdleLoad { guest } => {
+                self.forget_idle_load(self.guest_number(guest)?, by)?
             }
             Command::Undo { host } => self.undo(host, requester)?,
             Command::UndoDown { host } => self.undo_down(host, requester)?,

@@ -86,6 +86,14 @@ pub enum Command {
     StopGuest {
         guest: GuestRef,
     },
+    /// Takes the present load of a guest for its idle load.
+    Learn {
+        guest: GuestRef,
+    },
+    /// Takes back `Learn`.
+    ForgetIdleLoad {
+        guest: GuestRef,
+    },
     /// Takes back the user's latest `Up`, `Down` or `Drain` for a host, but no booking that is still
     /// to begin.
     Undo {
@@ -222,6 +230,8 @@ impl Command {
             | Command::CancelBooking { .. }
             | Command::CancelSharedBooking { .. }
             | Command::StopGuest { .. }
+            | Command::Learn { .. }
+            | Command::ForgetIdleLoad { .. }
             | Command::Undo { .. }
             | Command::UndoDown { .. }
             | Command::EndOnly { .. }
@@ -252,6 +262,8 @@ impl Command {
             | Command::CancelBooking { .. }
             | Command::CancelSharedBooking { .. }
             | Command::StopGuest { .. }
+            | Command::Learn { .. }
+            | Command::ForgetIdleLoad { .. }
             | Command::Undo { .. }
             | Command::UndoDown { .. }
             | Command::EndOnly { .. }

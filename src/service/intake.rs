@@ -261,14 +261,16 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// The questions that show whether the guests which are asked for in `inbox` run, and whether
-    /// they may be stopped.
+    /// The questions that show whether the guests which are asked for in `inbox` run, whether they
+    /// may be stopped, and what their load has been.
     pub(super) fn questions_about_requested_guests(&self, inbox: &Inbox) -> Vec<Question> {
         let Some(seen) = &self.last_observation else { return Vec::new() };
         let context = self.context(seen, self.backend.now());
 
         let mut questions = Vec::new();
         for submission in &inbox.commands {
+            questions.extend(context.questions_for_learning(&submission.command));
+
             let (guest, is_stop) = match &submission.command {
                 Command::Up { guest: Some(guest), from: None, .. }
                 | Command::Job { step: JobStep::Lease { guest: Some(guest), .. }, .. } => {
@@ -391,6 +393,7 @@ fn states_times(command: &Command) -> bool {
         Command::EndOnly { command, .. } => states_times(command),
         Command::Up { .. }
         | Command::Down { .. }
+        | Command::Learn { .. }
         | Command::AnotherHour { .. }
         | Command::UseLink { .. } => true,
         _ => false,

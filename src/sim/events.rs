@@ -12,7 +12,7 @@ use super::hardware::QuorumChange;
 use super::load::SetLoad;
 use super::played::PlayedReplication;
 use super::power::Phase;
-use super::script::{BulkSelection, DeviceState, Event, Load, Subject};
+use super::script::{BulkSelection, DeviceState, Event, Load, NewIdleLoad, Subject};
 use super::task::{BulkAction, Caller, InjectedFailure, TaskAction};
 use super::world::{QueuedEvent, TaskFault, World};
 
@@ -203,6 +203,7 @@ impl World {
             }
             Event::Knock(subject) => self.send_magic_packet(subject),
             Event::Load(load) => self.set_load(load),
+            Event::IdleLoad(load) => self.set_idle_load(load),
             Event::TokenExpires(id) | Event::TokenRenewed(id) => {
                 if let Some(token) = self.tokens.get_mut(id) {
                     token.expired = matches!(event, Event::TokenExpires(_));
@@ -343,7 +344,8 @@ impl World {
             let host = self.host_mut(host);
             host.cpu = cpu.map_or(host.cpu, |share| share.0);
             host.memory = memory.map_or(host.memory, |share| share.0);
-            host.network_rate = network.map_or(host.network_rate, |rate| rate.0);
+            host.network.sent = network.map_or(host.network.sent, |rate| rate.0);
+            host.network.received = received.map_or(host.network.received, |rate| rate.0);
         }
 
         if let Some(guest) = guest.and_then(|guest| self.guests.get_mut(&guest)) {
@@ -355,6 +357,13 @@ impl World {
             }
             let vmid = guest.vmid;
             self.follow_rhythm(vmid);
+        }
+    }
+
+    fn set_idle_load(&mut self, load: &NewIdleLoad) {
+        let NewIdleLoad { guest, cpu, network, received, disk } = *load;
+        if let Some(guest) = self.guests.get_mut(&guest) {
+            guest.load.change_idle(SetLoad::of(cpu, [network, received, disk]));
         }
     }
 

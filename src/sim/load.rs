@@ -55,6 +55,13 @@ impl Draw {
     }
 }
 
+/// The bytes per second that a host sends and receives besides its guests.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct HostNetwork {
+    pub sent: u64,
+    pub received: u64,
+}
+
 /// The values that a habit or a script has set. Each replaces that of the idle load.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SetLoad {
@@ -99,6 +106,8 @@ impl SetLoad {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct GuestLoad {
     idle: Option<Draw>,
+    /// Its idle load in the month before the start.
+    pub idle_before_start: Draw,
     pub set: SetLoad,
     /// The factor by which the idle load wavers in the present report.
     waver: f64,
@@ -109,10 +118,16 @@ impl GuestLoad {
         let draw = |IdleLoad { cpu, network, received, disk }| {
             SetLoad::of(cpu, [network, received, disk]).over(Draw::QUIET)
         };
-        GuestLoad { idle: idle.map(draw), set: SetLoad::default(), waver: 1.0 }
+        let idle = idle.map(draw);
+        let idle_before_start = idle.unwrap_or(Draw::QUIET);
+        GuestLoad { idle, idle_before_start, set: SetLoad::default(), waver: 1.0 }
     }
 
-    /// The `idle_load` of its file, or nothing.
+    pub fn change_idle(&mut self, changes: SetLoad) {
+        self.idle = Some(changes.over(self.idle()));
+    }
+
+    /// The `idle_load` of its file or of an event, or nothing.
     pub fn stated_idle(&self) -> Draw {
         self.idle.unwrap_or_default()
     }

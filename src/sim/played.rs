@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 
-use super::load::Draw;
+use super::load::{Draw, HostNetwork};
 use super::rhythm::Cycle;
 
 /// PVE's history bridges a gap of this many seconds between two reports.
@@ -86,8 +86,7 @@ impl RunningLoad {
 pub(crate) struct Played {
     /// A stopped guest has no load.
     pub guests: BTreeMap<Vmid, Track<Option<RunningLoad>>>,
-    /// The bytes per second that each host sends itself.
-    pub hosts: BTreeMap<HostName, Track<u64>>,
+    pub hosts: BTreeMap<HostName, Track<HostNetwork>>,
     /// The guests that were there at the start, and whether each had run until then.
     pub ran_before: BTreeMap<Vmid, bool>,
     /// The last replication that the script began for each guest.

@@ -14,6 +14,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 use super::file::{CardSetting, HostFile, ProcessorFile, VzdumpFile};
 use super::guests::{Guest, GuestRunState};
 use super::hardware::QuorumChange;
+use super::load::HostNetwork;
 use super::qemu::QemuVersion;
 use super::tally::SafetyRule;
 use super::upkeep::Upkeep;
@@ -200,8 +201,7 @@ pub struct Host {
     pub(crate) ceph: Vec<String>,
     /// The shares of its processors and memory that the host itself uses.
     pub(crate) cpu: f64,
-    /// The bytes per second that it sends besides its guests.
-    pub(crate) network_rate: u64,
+    pub(crate) network: HostNetwork,
     pub(crate) memory: f64,
     /// When the HA agent last worked on a service here, in this boot.
     pub(crate) ha_busy_at: Option<Timestamp>,
@@ -304,7 +304,10 @@ impl Host {
             vzdump: file.vzdump.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
-            network_rate: COROSYNC_BYTES_PER_SECOND,
+            network: HostNetwork {
+                sent: COROSYNC_BYTES_PER_SECOND,
+                received: COROSYNC_BYTES_PER_SECOND,
+            },
             memory: 0.0,
             ha_busy_at: None,
             fingerprint: invented_fingerprint(number),

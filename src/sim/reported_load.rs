@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use spot_model::HostName;
 
 use super::guests::GuestRunState;
-use super::load::Draw;
+use super::load::{Draw, HostNetwork};
 use super::played::RunningLoad;
 use super::world::World;
 
@@ -30,8 +30,8 @@ impl World {
         }
 
         let copied = if self.copies_guests(name) { self.link_bytes_per_second } else { 0 };
-        let sent = host.network_rate + copied;
-        self.played.hosts.entry(name.clone()).or_default().note(now, sent);
+        let network = HostNetwork { sent: host.network.sent + copied, ..host.network };
+        self.played.hosts.entry(name.clone()).or_default().note(now, network);
     }
 
     /// Whether a backup, a migration or a replication sends data from this host.

@@ -442,6 +442,8 @@ pub enum Event {
     Knock(Subject),
     /// The load of a guest, or of a host itself, from now on.
     Load(Load),
+    /// What a guest draws from now on while nobody uses it.
+    IdleLoad(NewIdleLoad),
 }
 
 /// The guests of a bulk action.
@@ -482,7 +484,7 @@ pub struct Load {
     /// What a guest sends over the network, or a host besides its guests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<Rate>,
-    /// What a guest receives over the network.
+    /// The same for what it receives.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub received: Option<Rate>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -490,6 +492,21 @@ pub struct Load {
     /// The guest has this load only in bursts, the first of them now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bursts: Option<Bursts>,
+}
+
+/// The values that it leaves out stay as they are.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct NewIdleLoad {
+    pub guest: Vmid,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cpu: Option<Share>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network: Option<Rate>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub received: Option<Rate>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk: Option<Rate>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -635,6 +652,7 @@ impl Event {
             Event::Answers(fault) => fault.host.iter().collect(),
             Event::Partition(groups) => groups.iter().flatten().collect(),
             Event::Knock(Subject::Guest(_))
+            | Event::IdleLoad(_)
             | Event::TaskVanishes { .. }
             | Event::TaskIdle { .. }
             | Event::MigrationAborted(_)

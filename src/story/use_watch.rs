@@ -3,7 +3,9 @@
 //!
 //! This is a second opinion, and shares no code with the planner. It objects only to clear cases:
 //! the use has gone on for long, the service could see it, and no limit can have been reached. A
-//! default threshold counts from the guest's `idle_load`, and one of the policy from zero.
+//! default threshold counts from the guest's `idle_load`, and one of the policy from zero. After
+//! `spot learn` it counts from the load that the guest really had then, and a load within the limits
+//! of an idle level is protected for a week.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -16,7 +18,7 @@ use spot_planner::ledger::{Entry, LeaseOrigin, Ledger};
 use spot_policy::{GuestRule, GuestTraits, Policy, Threshold, UseSettings};
 use spot_service::TurnReport;
 use spot_sim::guests::{Guest, GuestRunState};
-use spot_sim::{SafetyRule, World};
+use spot_sim::{Draw, SafetyRule, World};
 
 /// `spot` has detected a use after this time: it ignores the first five minutes after a guest's
 /// start, and needs six more to see two bursts.
@@ -28,6 +30,11 @@ const ONE_CORE_PERCENT: f64 = 90.0;
 const BYTES_PER_SECOND: f64 = 1e6;
 const SENT_BYTES_PER_SECOND: f64 = 30e3;
 const RECEIVED_BYTES_PER_SECOND: f64 = 200e3;
+/// The manual's time after which a load becomes idle load, and its limit for what is sent.
+const ABOUT_A_WEEK: Duration = Duration::from_hours(156);
+const SENT_LIMIT: f64 = 200e3;
+/// After `spot learn`, the thresholds are this multiple of the load.
+const ABOVE_LEARNED: f64 = 1.5;
 
 /// The value of each signal's source, if it can be read.
 type Sources = BTreeMap<String, Option<SignalValues>>;
@@ -40,6 +47,8 @@ pub(super) struct UseWatch {
     due_not_before: BTreeMap<HostName, Timestamp>,
     /// The guests that must not be interrupted in this turn.
     protected: BTreeSet<Vmid>,
+    /// The load that each guest had when the owner called it idle.
+    learned: BTreeMap<Vmid, Draw>,
 }
 
 impl UseWatch {
@@ -73,7 +82,7 @@ impl UseWatch {
             let traits = GuestTraits { vmid, kind: guest.kind, name, tags: &tags, pool };
             let Some(rule) = policy.guest_rule(&traits) else { continue };
             let Some(settings) = rule.use_settings() else { continue };
-            if !is_busy(policy, settings, guest, sources, now) {
+            if !is_busy(policy, settings, guest, self.learned.get(&vmid), sources, now) {
                 continue;
             }
 
@@ -87,7 +96,11 @@ impl UseWatch {
                 settings.at_most.into_iter().chain(is_booked_off.then_some(BOOKED_AT_MOST));
             let is_within_limit = limits.all(|limit| now + USE_DETECTION_TIME < due + limit);
             let is_clear = since.max(guest.since) + USE_DETECTION_TIME <= now && is_within_limit;
-            if is_clear && !is_overridden(policy, ledger, rule, host, traits) {
+            let may_have_become_idle = since + ABOUT_A_WEEK <= now && is_within_limits(guest, now);
+            if is_clear
+                && !may_have_become_idle
+                && !is_overridden(policy, ledger, rule, host, traits)
+            {
                 self.protected.insert(vmid);
             }
         }
@@ -104,6 +117,10 @@ impl UseWatch {
     }
 
     fn judge(&mut self, entry: &Entry, world: &mut World) {
+        if let Entry::IdleLoadConfirmed { guest, .. } = entry {
+            let load = world.guest(*guest).and_then(|guest| guest.lasting_load(world.now()));
+            self.learned.extend(load.map(|load| (*guest, load)));
+        }
         // A command of this turn takes effect at once.
         if overrides(entry) {
             self.protected.clear();
@@ -134,10 +151,20 @@ fn is_kept_off(policy: &Policy, ledger: &Ledger, host: &HostName) -> bool {
         .any(|(_, condition)| ledger.conditions.counting(&condition.is).is_some())
 }
 
+/// Whether the load of a guest is low enough to become its idle level by itself.
+fn is_within_limits(guest: &Guest, now: Timestamp) -> bool {
+    guest.lasting_load(now).is_some_and(|load| {
+        load.cpu * 100.0 * f64::from(guest.cores) < ONE_CORE_PERCENT
+            && load.sent < SENT_LIMIT
+            && load.traffic() < BYTES_PER_SECOND
+    })
+}
+
 fn is_busy(
     policy: &Policy,
     settings: &UseSettings,
     guest: &Guest,
+    learned: Option<&Draw>,
     sources: &Sources,
     now: Timestamp,
 ) -> bool {
@@ -152,21 +179,24 @@ fn is_busy(
         None => CPU_PERCENT.min(ONE_CORE_PERCENT / f64::from(guest.cores)),
     };
     let has_defaults = settings.when.is_none();
-    let idle = guest.idle_load();
+    let default = |value: fn(Draw) -> f64, usual: f64| {
+        let by_learning = learned.map_or(0.0, |load| value(*load) * ABOVE_LEARNED);
+        by_learning.max(value(guest.idle_load()) + usual)
+    };
     let percent = match settings.cpu_percent {
         Some(Threshold::From(percent)) => Some(f64::from(percent)),
         Some(Threshold::Ignore) => None,
-        None => has_defaults.then_some(idle.cpu * 100.0 + usual_percent),
+        None => has_defaults.then_some(default(|load| load.cpu * 100.0, usual_percent)),
     };
     let rate = |threshold, usual| match threshold {
         Some(Threshold::From(spot_policy::BytesPerSecond(rate))) => Some(rate as f64),
         Some(Threshold::Ignore) => None,
         None => has_defaults.then_some(usual),
     };
-    let traffic = rate(settings.traffic, idle.traffic() + BYTES_PER_SECOND);
-    let sent = rate(settings.sent, idle.sent + SENT_BYTES_PER_SECOND);
+    let traffic = rate(settings.traffic, default(Draw::traffic, BYTES_PER_SECOND));
+    let sent = rate(settings.sent, default(|load| load.sent, SENT_BYTES_PER_SECOND));
     let received = (has_defaults && settings.traffic.is_none() && settings.sent.is_none())
-        .then_some(idle.received + RECEIVED_BYTES_PER_SECOND);
+        .then_some(default(|load| load.received, RECEIVED_BYTES_PER_SECOND));
 
     let loaded = guest.lasting_load(now).is_some_and(|load| {
         percent.is_some_and(|percent| load.cpu * 100.0 > percent)

@@ -217,6 +217,7 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::Zpool { .. }
             | Event::UpgradeQemu { .. }
             | Event::Load(_)
+            | Event::IdleLoad(_)
             | Event::Backup { .. }
             | Event::Reschedule { .. }
             | Event::Replicate { .. }

@@ -256,6 +256,13 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     assert!(bookings().is_null());
 
     assert_eq!(post("guests/games/up?wait=2m", ANNA).status, 200);
+    assert_eq!(post("guests/games/learn", READER).status, 403);
+    assert_eq!(post("guests/nobody/learn", ANNA).status, 409);
+    let learned = post("guests/games/learn", ANNA);
+    assert!(learned.body.contains("counts as idle already"), "{}", learned.body);
+    let forgotten = post("guests/games/learn?forget", ANNA);
+    assert!(forgotten.body.contains("no idle load is set"), "{}", forgotten.body);
+
     assert_eq!(post("guests/games/down", READER).status, 403);
     assert_eq!(post("guests/games/down", CI).status, 428);
     assert_eq!(post("guests/202/down?yes", ANNA).status, 409);

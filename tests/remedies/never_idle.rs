@@ -1,7 +1,7 @@
 //! Follows the remedy for a load that keeps a host on, as the warning prints it.
 //!
-//! Each case runs until its warning is raised. Then the same home runs with the changed policy: in
-//! the first night nobody uses it, in the following ones the noisy guest has one real use each, and
+//! Each case runs until its warning is raised. Then the same home runs with the changed policy, or
+//! with `spot learn` in its first night. In that night nobody uses it, in the following ones the noisy guest has one real use each, and
 //! in the last a second guest plays quiet music.
 
 use std::cell::RefCell;
@@ -17,7 +17,7 @@ use spot_story::play::{CompletedTurn, Hooks, Simulation};
 use spot_story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
 use spot_testkit::files;
 
-use super::reading::{merge, policy_lines};
+use super::reading::{commands, merge, policy_lines};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -39,15 +39,14 @@ struct Case {
     #[serde(default)]
     never_says: Vec<String>,
     /// How many things there are to paste.
-    #[serde(default = "one")]
+    #[serde(default)]
     pastes: usize,
+    /// For how many guests it offers `spot learn`.
+    #[serde(default)]
+    learns: usize,
     /// The uses of guest 200 for which the remedy promises to wait.
     #[serde(default)]
     real_uses: Vec<Value>,
-}
-
-fn one() -> usize {
-    1
 }
 
 /// What a phone shows of a notification without scrolling, in characters.
@@ -98,11 +97,18 @@ fn helps(case: &Case) -> Result<(), Failed> {
     if remedies.len() != case.pastes {
         return Err(format!("there are not {} things to paste in:\n{printed}", case.pastes).into());
     }
-    if remedies.is_empty() {
+    let mut learns = commands(&printed.replace('\n', " "));
+    learns.retain(|command| command.get("learn").is_some());
+    if learns.len() != case.learns {
+        return Err(
+            format!("`spot learn` is not offered {} times in:\n{printed}", case.learns).into()
+        );
+    }
+    if remedies.is_empty() && learns.is_empty() {
         return Ok(());
     }
 
-    let mut story = nights_with_uses(case);
+    let mut story = nights_with_uses(case, learns);
     for remedy in remedies {
         follow(remedy, &mut story["policy"])?;
     }
@@ -132,8 +138,9 @@ fn follow(remedy: &str, policy: &mut Value) -> Result<(), Failed> {
     Ok(())
 }
 
-/// The story of the case with its idle load, its real uses, and what is expected of the nights.
-fn nights_with_uses(case: &Case) -> Value {
+/// The story of the case with its idle load, the commands `learns`, its real uses, and what is expected
+/// of the nights.
+fn nights_with_uses(case: &Case, learns: Vec<Value>) -> Value {
     let mut story = case.story.clone();
     let second_use = if story["policy"]["hosts"]["host2"].get("idle").is_some() {
         json!({ "guest": 201, "cpu": "60%", "network": "0 kB/s" })
@@ -145,8 +152,13 @@ fn nights_with_uses(case: &Case) -> Value {
     let events = story["events"].as_array_mut().expect("the base has events");
     events.truncate(1);
     let idle_load = events[0]["load"].clone();
-    let mut expect = vec![json!({ "at": "Mon 23:15", "off": ["host2"] })];
+    let first_sleep = if learns.is_empty() { "Mon 23:15" } else { "Tue 01:00" };
+    let mut expect = vec![json!({ "at": first_sleep, "off": ["host2"] })];
     let mut ends = String::new();
+    for mut learn in learns {
+        learn["at"] = "Tue 00:30".into();
+        events.push(learn);
+    }
 
     let real_uses = case.real_uses.iter().map(|real_use| (real_use, &idle_load));
     let uses = real_uses.chain([(&second_use, &second_idle)]);

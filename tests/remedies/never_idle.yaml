@@ -27,9 +27,9 @@ cases:
     warning: stays_on_daily
     says:
       - guest 200 is never idle. Even at its quietest it reaches 13 % CPU (busy from 10 %)
-      - if that is real work, nothing needs changing
-      - "`- { match: { vmid: [200] }, otherwise: \"shutdown\", in_use: { cpu: 20% } }`"
-      - still wait for a stream or a download, but not for a job below 20 % CPU
+      - spot waits for about a week
+      - spot learn 200
+    learns: 1
     real_uses:
       - { guest: 200, cpu: 50%, network: 2 kB/s }
       # Music, a film, and an upload to the guest.
@@ -50,12 +50,14 @@ cases:
     warning: stays_on_daily
     says:
       - 190 kB/s of network and disk traffic (busy from 100 kB/s)
+      - "`spot learn` cannot help, because the policy sets the threshold"
       - replace the rule at
       - "pinned: true"
       - "in_use: { traffic: 760 kB/s, "
       - "sent: \"500 kbit/s\""
       - "quiet_for: \"10m\""
       - not for a download or upload that adds less than 570 kB/s
+    pastes: 1
     real_uses: [{ guest: 200, cpu: 4%, network: 80 kB/s, disk: 150 kB/s }]
 
   - name: a guest that always seeds
@@ -64,8 +66,9 @@ cases:
     warning: stays_on_daily
     says:
       - 200 kB/s sent (busy from 30 kB/s)
-      - "in_use: { sent: 300 kB/s }"
-      - not for a stream that adds less than 100 kB/s, such as music
+      - if that is real work, nothing needs changing
+    never_says: [a week]
+    learns: 1
     real_uses: [{ guest: 200, cpu: 5%, network: 450 kB/s }]
 
   - name: a guest that always sends more than its own threshold
@@ -76,6 +79,7 @@ cases:
     warning: stays_on_daily
     says: ["in_use: { sent: 60 kB/s, cpu: \"ignore\" }"]
     never_says: [music]
+    pastes: 1
     real_uses: [{ guest: 200, cpu: 30%, network: 80 kB/s }]
 
   - name: a stream that lasts a whole day
@@ -86,8 +90,9 @@ cases:
         - { at: "Mon 19:10", load: { guest: 200, cpu: 1%, network: 0 kB/s } }
         - { at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 900 kB/s } }
     warning: stays_on_daily
-    # After a whole day, this load cannot be told from noise. So the rule says what it would miss.
-    says: [nothing needs changing, "in_use: { sent: 1350 kB/s }", but not for a stream]
+    # After a whole day, this load cannot be told from noise. So the owner decides.
+    says: [nothing needs changing, 900 kB/s sent]
+    learns: 1
 
   - name: a guest that always receives
     story:
@@ -95,9 +100,8 @@ cases:
     warning: stays_on_daily
     says:
       - 400 kB/s received (busy from 200 kB/s)
-      - "in_use: { traffic: 1 MB/s }"
-      - not for a film that it receives at less than 1 MB/s
-    real_uses: [{ guest: 200, cpu: 3%, received: 3 MB/s }]
+    learns: 1
+    real_uses: [{ guest: 200, cpu: 3%, received: 700 kB/s }]
 
   - name: a cron job above the threshold of its rule
     story:
@@ -108,6 +112,7 @@ cases:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 1%, network: 0 kB/s } }]
     warning: stays_on_daily
     says: [28 % CPU in short peaks, "in_use: { cpu: 42% }"]
+    pastes: 1
     real_uses: [{ guest: 200, cpu: 3%, network: 500 kB/s }]
 
   - name: a guest whose load wavers above the threshold of its rule
@@ -119,20 +124,25 @@ cases:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 11%, network: 0 kB/s } }]
     warning: stays_on_daily
     says: ["in_use: { cpu: 32% }"]
+    pastes: 1
     real_uses: [{ guest: 200, cpu: 11%, network: 40 kB/s }]
 
   - name: a guest whose traffic comes in bursts
     story:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 3%, network: 5 MB/s, disk: 5 MB/s, bursts: { every: 4m, for: 1m } } }]
     warning: stays_on_daily
-    says: [returns in bursts, in_use.when]
-    pastes: 0
+    says:
+      - "`spot learn` cannot help, because the load comes in bursts"
+      - "in_use: { traffic: ignore, sent: ignore }"
+    pastes: 1
+    real_uses: [{ guest: 200, cpu: 50% }]
 
   - name: a guest that takes all of its processors
     story:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 95%, network: 0 kB/s } }]
     warning: stays_on_daily
-    says: [95 % CPU, "in_use: { cpu: ignore }", not for a job that only computes]
+    says: [95 % CPU]
+    learns: 1
     real_uses: [{ guest: 200, cpu: 95%, network: 40 kB/s }]
 
   - name: a guest whose only sign is beyond the reach of a use
@@ -141,6 +151,7 @@ cases:
       events: [{ at: "Mon 22:35", load: { guest: 200, cpu: 95% } }]
     warning: stays_on_daily
     says: [in_use.when, "in_use: ignore"]
+    pastes: 1
 
   - name: three nodes of a cluster
     story:
@@ -156,10 +167,8 @@ cases:
     says:
       - because guest 200, guest 202 and guest 203 are never idle
       - "`spot why host2`"
-      - "cpu: 27%"
-      - "in_use: { cpu: 21%, sent: 360 kB/s }"
     never_says: [guest 201]
-    pastes: 3
+    learns: 3
     real_uses: [{ guest: 200, cpu: 15%, network: 500 kB/s }]
 
   - name: a download that has ended, and a long film in the third night
@@ -172,7 +181,6 @@ cases:
     warning: stays_on_daily
     says: [because guest 200 kept it busy]
     never_says: [never idle]
-    pastes: 0
 
   - name: a download that ends after the third night
     story:
@@ -184,7 +192,6 @@ cases:
     warning: stays_on_daily
     says: [because guest 200 kept it busy]
     never_says: [never idle]
-    pastes: 0
 
   - name: four containers with a short job every hour
     story:
@@ -199,7 +206,6 @@ cases:
     warning: stays_on_daily
     says: [for guest 200, for guest 201, for guest 202, for guest 203]
     never_says: [never idle, for hours]
-    pastes: 0
 
   - name: the host itself
     story:
@@ -208,3 +214,4 @@ cases:
       ends: Thu 23:00
     warning: stays_on_daily
     says: [host2 is never idle itself, (busy from 10 %)]
+    pastes: 1

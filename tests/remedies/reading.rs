@@ -12,6 +12,9 @@ pub fn commands(remedy: &str) -> Vec<Value> {
 
     let command = |at: usize| match &words[at..] {
         ["spot", "up", "--guest", guest, ..] => Some(json!({ "up": guest })),
+        ["spot", "learn", guest, ..] if guest.parse::<u32>().is_ok() => {
+            Some(json!({ "learn": guest }))
+        }
         ["spot", "up", host, "--for", length, ..] => Some(json!({ "up": host, "for": length })),
         ["spot", verb, host, ..] if Verb::ALL.iter().any(|known| known.cli_name() == *verb) => {
             Some(json!({ (*verb): host, "yes": true }))

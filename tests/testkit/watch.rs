@@ -144,6 +144,8 @@ impl Watch {
             | Command::CancelBooking { .. }
             | Command::CancelSharedBooking { .. }
             | Command::StopGuest { .. }
+            | Command::Learn { .. }
+            | Command::ForgetIdleLoad { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
             | Command::Job { .. }

@@ -116,7 +116,7 @@ impl ClusterComparison {
         plan_without_journal(policy, &with_all_guests_running(seen), |ctx| {
             ctx.guests().for_each(|guest| comparison.add_guest(ctx, view, guest));
             comparison.warnings.extend(rule_indexes.filter_map(|at| unmatched_rule(ctx, at)));
-            comparison.warnings.extend(guests_never_idle(ctx));
+            comparison.warnings.extend(guests_never_idle(ctx, view));
         });
 
         comparison.warnings.extend(hosts_never_off(policy, view));
@@ -300,12 +300,17 @@ fn names(guests: &[MatchedGuest]) -> String {
 }
 
 /// The guests whose idle load would keep their hosts on.
-fn guests_never_idle(ctx: &PlanContext<'_>) -> Vec<PolicyWarning> {
-    let warning = |(vmid, NeverIdle { sentence, remedy })| {
+fn guests_never_idle(ctx: &PlanContext<'_>, view: &ClusterView) -> Vec<PolicyWarning> {
+    let warning = |(vmid, NeverIdle { sentence, remedy }): (Vmid, _)| {
         let about = WarningSubject::Guests(rule_index(ctx, ctx.guest(vmid)?)?);
-        Some(PolicyWarning { topic: Topic::NeverIdle(vmid), about, sentence, remedy })
+        Some(PolicyWarning {
+            topic: Topic::NeverIdle(vmid),
+            about,
+            sentence,
+            remedy: remedy.into(),
+        })
     };
-    never_idle::by_histories(ctx).into_iter().filter_map(warning).collect()
+    never_idle::by_histories(ctx, &view.uses).into_iter().filter_map(warning).collect()
 }
 
 /// The hosts that should be off together, and cannot be because of their votes.

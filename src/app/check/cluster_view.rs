@@ -7,11 +7,12 @@ use std::time::Duration;
 use spot_backend::RealClock;
 use spot_model::{Answer, HostName, Observation, Question, Vmid};
 use spot_planner::facts::Facts;
-use spot_planner::ledger::Ledger;
+use spot_planner::ledger::{Ledger, Uses};
 use spot_planner::plan::reports::never_idle;
 use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::PveBackend;
+use spot_service::journal::Journal;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::warnings;
@@ -36,6 +37,8 @@ pub struct ClusterView {
     pub(super) named_by_service: BTreeSet<Vmid>,
     /// The votes of the QDevice as the service counts them, for when no report was read.
     pub(super) qdevice_votes: Option<u32>,
+    /// What the journal has on the idle load of guests.
+    pub(super) uses: Uses,
 }
 
 impl ClusterView {
@@ -56,7 +59,11 @@ impl ClusterView {
                 .and_then(|status| status.votes.expected?.checked_sub(file.hosts.values().sum())),
             Some(_) | None => None,
         };
-        ClusterView { seen, named_by_service, qdevice_votes }
+        ClusterView { seen, named_by_service, qdevice_votes, uses: Uses::default() }
+    }
+
+    fn with_journal(self, config: &Config) -> ClusterView {
+        ClusterView { uses: journaled_uses(config), ..self }
     }
 
     /// Reads everything, including the reports of the hosts, which take about eight seconds.
@@ -83,7 +90,7 @@ impl ClusterView {
         complete(config, policy, &mut seen);
 
         let status = timeout(SERVICE_TIMEOUT, client::status_with_all_guests(config.into())).await;
-        Ok(ClusterView::new(seen, status.ok().flatten().as_ref()))
+        Ok(ClusterView::new(seen, status.ok().flatten().as_ref()).with_journal(config))
     }
 
     /// Reads what the cluster of `config` answers until the `deadline`. `status` is that of the
@@ -112,8 +119,14 @@ impl ClusterView {
         let mut seen = seen?;
         complete(&config, policy, &mut seen);
         let view = ClusterView::new(seen, fuller_status.ok().flatten().as_ref().or(status));
-        Ok(view)
+        Ok(view.with_journal(&config))
     }
+}
+
+/// What the service has journaled of the use and the idle load of guests; nothing before its first start.
+pub fn journaled_uses(config: &Config) -> Uses {
+    let journal = Journal::read_only(&connect::journal_path(config));
+    journal.and_then(|journal| journal.replay()).unwrap_or_default().uses
 }
 
 /// Observes the cluster without the reports of its hosts. Answers that have not arrived at the

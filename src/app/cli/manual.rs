@@ -15,7 +15,7 @@ use crate::terminal::{Exit, output};
 const GROUPS: [(&str, &[&str]); 7] = [
     ("See what is going on", &["status", "why", "plan", "agenda", "history", "quorum"]),
     ("Switch hosts on and off", &["up", "down", "skip", "undo", "release"]),
-    ("Change hours and rules", &["edit"]),
+    ("Change hours and rules", &["edit", "learn"]),
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
     (
         "Set up and check",
@@ -82,6 +82,7 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
     ("undrain", &["spot undrain host3"], DONE),
     ("freeze", &["spot freeze host3"], DONE),
     ("unfreeze", &["spot unfreeze host3"], DONE),
+    ("learn", &["spot learn docker", "spot learn 201 --forget"], DONE),
     ("test-wake", &["spot test-wake host3"], DONE),
     ("plan", &["spot plan"], ANSWERED),
     (

@@ -13,7 +13,7 @@ pub use host::{host_briefly, next_switch_sentence, why};
 pub use plan::{plan, plan_without_service};
 pub use sections::{
     blocks, bookings, forecasts, hosts_kept_on, in_progress, never_idle, problems_to_accept,
-    remedy_line, voters,
+    remedy_line, unreadable_histories, voters,
 };
 pub use status::{Detail, how_stopped, status, status_observed_at};
 

@@ -143,6 +143,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
 
     let mut lines = why_off(console, status, guest);
     lines.extend(demand(console, status, guest));
+    lines.extend(learned(console, guest));
     lines.extend(placement(console, status, guest));
     // A block says more.
     if let Some(why) = guest.why_here.as_ref().filter(|_| report.holds.is_empty()) {
@@ -152,6 +153,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
         out += &console.paragraph("  ", "    ", &line);
     }
     out += &show::never_idle(console, status, |other| other.vmid == guest.vmid);
+    out += &show::unreadable_histories(console, status, |other| other.vmid == guest.vmid);
 
     let problems: Vec<_> = report.problems.iter().filter(|problem| !problem.accepted).collect();
     let blocks: Vec<_> = report
@@ -276,6 +278,20 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
             .flat_map(|door| [vec![door.describe()], door.describe_address()].concat())
             .map(|sentence| console.localised(&escaped(&sentence)) + "."),
     );
+    lines
+}
+
+/// The idle load that `spot learn` has set. The thresholds of a guest in use are named with that use.
+fn learned(console: &Console, guest: &GuestView) -> Vec<String> {
+    let Some(learned) = &guest.learned else { return Vec::new() };
+    let (load, at) = (escaped(&learned.load), console.when(learned.at));
+    let by = console.localised(&escaped(&learned.by));
+    let forget = adapt_commands(&format!("`spot learn {} --forget`", guest.vmid));
+
+    let busy_from = learned.busy_from.as_ref().filter(|_| guest.in_use.is_none());
+    let mut lines =
+        vec![format!("Its idle load is {load}, as set by {by} at {at}. {forget} takes that back.")];
+    lines.extend(busy_from.map(|load| format!("It counts as in use from {}.", escaped(load))));
     lines
 }
 

@@ -115,7 +115,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "task_running/traffic",
-        "{host} itself is sending data, for example from a share. That keeps it on until {until} at the latest",
+        "{host} itself is sending or receiving data, for example for a share. That keeps it on until {until} at the latest",
         "wait, or [spot down {host}]; to ignore such traffic, set `inhibit: {traffic: false}` for {host}",
     ),
     (

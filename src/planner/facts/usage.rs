@@ -2,9 +2,9 @@
 
 pub mod activity;
 pub mod idle_level;
-pub(crate) mod idle_watch;
+pub mod idle_watch;
 pub mod load;
-pub mod peaks;
+pub(crate) mod peaks;
 pub mod settings;
 pub mod thresholds;
 pub mod waits;

@@ -318,7 +318,9 @@ impl Ledger {
             | Entry::ConditionChanged { .. }
             | Entry::UseChanged { .. }
             | Entry::IdleLevelLearned { .. }
-            | Entry::IdlePeaksLearned { .. }
+            | Entry::IdleLoadConfirmed { .. }
+            | Entry::IdleLoadForgotten { .. }
+            | Entry::TrafficUnread { .. }
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
             // Only its effects change the ledger.

@@ -477,10 +477,15 @@ pub enum Entry {
         host: HostName,
         logged_in: bool,
     },
-    /// The host sends data of its own, such as a film from a share, or no longer does.
+    /// The host has traffic of its own, such as a film from a share, or no longer has.
     TrafficChanged {
         host: HostName,
         sends: bool,
+    },
+    /// The history of a host cannot be read, so its sleep waits for a while.
+    TrafficUnread {
+        host: HostName,
+        why: String,
     },
     /// The ZFS pools or the certificates of a host have changed.
     HealthSeen {
@@ -639,11 +644,22 @@ pub enum Entry {
     IdleLevelLearned {
         guest: Vmid,
         level: super::IdleLevel,
+        /// The load by which the guest has been in use for days no longer counts.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        ends_use: bool,
     },
-    /// A guest has short peaks of this height around the clock, or no longer has any.
-    IdlePeaksLearned {
+    /// `spot learn`: this load is the idle load of a guest.
+    IdleLoadConfirmed {
         guest: Vmid,
-        cpu_percent: Option<u32>,
+        host: HostName,
+        level: super::ConfirmedLevel,
+        by: String,
+    },
+    /// `spot learn --forget`
+    IdleLoadForgotten {
+        guest: Vmid,
+        host: HostName,
+        by: String,
     },
     /// A host stays on for a guest that is or may be in use, and `until` then at the latest if that is set.
     SleepPostponed {

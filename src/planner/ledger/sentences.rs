@@ -51,7 +51,8 @@ impl Entry {
             | Entry::GuestStartedByScript { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::IdleLevelLearned { guest, .. }
-            | Entry::IdlePeaksLearned { guest, .. }
+            | Entry::IdleLoadConfirmed { guest, .. }
+            | Entry::IdleLoadForgotten { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
@@ -194,6 +195,7 @@ impl fmt::Display for Entry {
             Entry::StoragesMissing { host, storages } => hosts::storages_missing(host, storages),
             Entry::LoginsChanged { host, logged_in } => hosts::logins_changed(host, *logged_in),
             Entry::TrafficChanged { host, sends } => hosts::traffic_changed(host, *sends),
+            Entry::TrafficUnread { host, why } => hosts::traffic_unread(host, why),
             Entry::HealthSeen { host, health } => hosts::health(host, health),
             Entry::UpkeepTried { host, chore, .. } => hosts::upkeep_due(host, *chore),
             Entry::EnergyCounted { used, .. } => hosts::energy_used(used),
@@ -204,10 +206,13 @@ impl fmt::Display for Entry {
             Entry::UseChanged { host, guest, quiet_since } => {
                 demand::use_changed(host, *guest, *quiet_since)
             }
-            Entry::IdleLevelLearned { guest, level } => demand::idle_level(*guest, level),
-            Entry::IdlePeaksLearned { guest, cpu_percent } => {
-                demand::idle_peaks(*guest, *cpu_percent)
+            Entry::IdleLevelLearned { guest, level, ends_use } => {
+                demand::idle_level(*guest, level, *ends_use)
             }
+            Entry::IdleLoadConfirmed { guest, level, by, .. } => {
+                demand::idle_load_confirmed(*guest, level, by)
+            }
+            Entry::IdleLoadForgotten { guest, by, .. } => demand::idle_load_forgotten(*guest, by),
             Entry::SleepPostponed { host, guest, is_in_use, until, .. } => {
                 demand::sleep_postponed(host, *guest, *is_in_use, *until)
             }

@@ -4,6 +4,7 @@ pub(super) mod ceph;
 pub mod checks;
 pub(super) mod guest_use;
 pub mod hibernated_backups;
+pub mod learning;
 pub(super) mod lost_backups;
 pub(super) mod missed_backups;
 pub mod never_idle;

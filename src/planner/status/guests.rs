@@ -11,12 +11,14 @@ use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Tier, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
+use super::idle_load::{LearnedLoadView, is_idle_by_risen_level};
 use super::night::CarrierView;
 use crate::detect::really_runs;
 use crate::facts::GuestPhase;
 use crate::facts::guests::obstacle::tag_or_rule_for_shutdown;
 use crate::facts::input::graph::Graph;
 use crate::facts::input::storage_servers::StorageServers;
+use crate::facts::usage::idle_watch::why_unreadable;
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::reports::never_idle::NeverIdle;
 use crate::plan::{GuestUse, ImmobileGuest, Plan};
@@ -66,6 +68,14 @@ pub struct GuestView {
     /// Set while it is in use, if even its idle load counts as use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub never_idle: Option<NeverIdle>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub learned: Option<LearnedLoadView>,
+    /// Why PVE's history of its load could not be read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub history_unreadable: Option<String>,
+    /// Its load has counted as use for days, until its idle level rose. Only the service reads this.
+    #[serde(skip)]
+    pub is_idle_by_risen_level: bool,
     /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
@@ -284,6 +294,9 @@ pub(super) fn guests(
             why_here: plan.reports.uninvited.get(&vmid).cloned(),
             in_use: plan.reports.in_use.get(&vmid).copied(),
             never_idle: plan.reports.never_idle.get(&vmid).cloned(),
+            learned: LearnedLoadView::of(policy, seen, ledger, vmid),
+            history_unreadable: why_unreadable(seen, vmid).map(str::to_owned),
+            is_idle_by_risen_level: is_idle_by_risen_level(ledger, vmid),
             ..GuestView::of(vmid, guest, record, policy.zip(matcher.as_ref()))
         });
     }
@@ -424,6 +437,9 @@ impl GuestView {
                 .is_some_and(|record| record.started_on_request && record.runs().is_some()),
             in_use: None,
             never_idle: None,
+            learned: None,
+            history_unreadable: None,
+            is_idle_by_risen_level: false,
             rule: rule.map(GuestRuleView::from),
             rule_advice,
             why_here: None,

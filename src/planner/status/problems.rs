@@ -101,6 +101,12 @@ impl Problem {
     /// What to do with [`Problem::accept_line`]. A file can have that key only once.
     pub const HOW_TO_ACCEPT: &str = "add this line to the policy, or extend its `accept` list";
 
+    /// The guests for which its remedies offer `spot learn`.
+    pub fn guests_to_learn(&self) -> impl Iterator<Item = Vmid> {
+        let remedies = self.details.iter().map(|detail| &detail.remedy).chain([&self.remedy]);
+        remedies.flat_map(Text::guests_to_learn).map(Vmid)
+    }
+
     pub fn key(&self) -> ProblemKey {
         let Problem { code, host, guest, part, nuance, .. } = self;
         ProblemKey {

@@ -1,11 +1,13 @@
-//! Links in notifications that wake a host, or keep it on, for one more hour.
+//! Links in notifications: to the page of a host, and those that wake a host, or keep it on, for one
+//! more hour.
 //!
-//! The service journals the digest of a link before the link is sent, so it also works after a
+//! The service journals the digest of such a link before the link is sent, so it also works after a
 //! restart. A notice is sent without its link if that fails.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use spot_backend::Secret;
 use spot_messages::BlockCode;
 use spot_messages::ReasonCode;
@@ -17,6 +19,19 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 /// The service answers at the end of its next turn, which begins at once.
 const LINK_REPLY_TIMEOUT: Duration = Duration::from_secs(20);
+const ESCAPED_IN_NAMES: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-');
+
+/// A paragraph for each host whose page has the button for a `spot learn` that these alerts offer.
+pub(super) fn pages_for_learning(alerts: &[Problem], page_url: &str) -> String {
+    let offering = alerts.iter().filter(|alert| alert.guests_to_learn().next().is_some());
+    offering
+        .filter_map(|alert| alert.host.as_ref())
+        .map(|host| {
+            let name = utf8_percent_encode(host.as_str(), ESCAPED_IN_NAMES);
+            format!("\n\nTo treat this load as idle in the web UI: {page_url}/host/{name}")
+        })
+        .collect()
+}
 
 /// A host of a notice that may get another hour.
 #[derive(Clone, Debug, PartialEq, Eq)]

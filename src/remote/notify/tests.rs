@@ -87,7 +87,7 @@ fn describe(outbox: &mut Outbox, story: impl IntoIterator<Item = Status>) -> Vec
     let mut list = ProblemList::default();
     for status in story {
         let status = listed(&mut list, status);
-        for notice in due_notices(outbox, &status) {
+        for notice in due_notices(outbox, &status, None) {
             let seconds = (notice.at - at(0)).get_seconds();
             lines.push(format!("{seconds} {}", notice.title));
         }
@@ -230,7 +230,7 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
         list.update(&mut status, Vec::new(), &[], policy.as_ref());
         list.update_events(&mut status, policy.as_ref());
         assert_eq!(status.problems[0].accepted, policy.is_some());
-        for notice in due_notices(&mut outbox, &status) {
+        for notice in due_notices(&mut outbox, &status, None) {
             days.push(notice.at.duration_since(at(0)).as_hours() / 24);
             if days.len() == 3 {
                 let line = notice.text.split('`').find(|part| part.starts_with("accept:")).unwrap();
@@ -458,10 +458,25 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
 fn a_notice_has_a_remedy_and_escapes_hostile_names() {
     let mut outbox = outbox(Severity::Remark);
     let status = held(0, &[hold("another_spot", "h", "\u{1b}[2J\nacts too")]);
-    let notices = due_notices(&mut outbox, &listed(&mut ProblemList::default(), status));
+    let notices = due_notices(&mut outbox, &listed(&mut ProblemList::default(), status), None);
     assert_eq!(notices[0].title, "home: \\u{1b}[2J\\u{a}acts too");
     assert_eq!(notices[0].text, "\\u{1b}[2J\nacts too\n→ do it");
     assert_eq!(notices[0].severity, Severity::Urgent);
+}
+
+#[test]
+fn a_warning_that_offers_spot_learn_links_to_the_page_of_its_host() {
+    let text = |remedy: spot_messages::Text, page_url| {
+        let block = BlockView { remedy, ..hold("another_spot", "host2", "it is never idle") };
+        let status = listed(&mut ProblemList::default(), held(0, &[block]));
+        due_notices(&mut outbox(Severity::Remark), &status, page_url).remove(0).text
+    };
+    let learn = || spot_messages::text!(IDLE_LOAD, "learn", guest = 201);
+
+    let with_link = text(learn(), Some("https://spot.example"));
+    assert!(with_link.ends_with(": https://spot.example/host/host2"), "{with_link}");
+    assert!(text(learn(), None).ends_with("spot learn 201"));
+    assert!(text("do it".into(), Some("https://spot.example")).ends_with("do it"));
 }
 
 #[test]
@@ -900,7 +915,7 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
             let mut status =
                 Status { standalone, mode: mode.clone(), ..missing(seconds, "missing") };
             status.hosts[0].node = Some("host3".into());
-            due_notices(&mut outbox, &listed(&mut list, status))
+            due_notices(&mut outbox, &listed(&mut list, status), None)
         });
 
         assert_eq!(notices[1][0].offers.len(), offers, "{standalone} {mode}");
@@ -924,6 +939,7 @@ fn a_running_host_is_offered_one_hour_from_the_limit_of_its_guests_unless_it_sta
         let notices = due_notices(
             &mut outbox(Severity::Warning),
             &listed(&mut ProblemList::default(), status),
+            None,
         );
         let offered: Vec<_> = notices[0].offers.iter().map(|offer| offer.goes_off).collect();
         assert_eq!(offered, expected);

@@ -44,6 +44,7 @@ pub(super) fn routes() -> Router<Web> {
         .route("/api/v1/hosts/{host}/{command}", post(commands::for_host))
         .route("/api/v1/guests/{guest}/up", post(commands::start_guest))
         .route("/api/v1/guests/{guest}/down", post(commands::stop_guest))
+        .route("/api/v1/guests/{guest}/learn", post(commands::learn))
         .route("/api/v1/control", post(relay::control))
         .method_not_allowed_fallback(wrong_method)
         .route("/api/{*rest}", any(unknown))

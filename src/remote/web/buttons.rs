@@ -22,9 +22,10 @@ pub(super) enum HostAction {
     Undo,
 }
 
-impl From<Verb> for HostAction {
-    fn from(verb: Verb) -> HostAction {
-        match verb {
+impl HostAction {
+    /// `None` for a command that is not for a host.
+    pub(super) fn of(verb: Verb) -> Option<HostAction> {
+        Some(match verb {
             Verb::Up => HostAction::Up,
             Verb::Down => HostAction::Down,
             Verb::Undo | Verb::CancelBooking | Verb::Release => HostAction::Release,
@@ -33,11 +34,10 @@ impl From<Verb> for HostAction {
             Verb::Freeze => HostAction::Freeze,
             Verb::Unfreeze => HostAction::Unfreeze,
             Verb::TestWake => HostAction::TestWake,
-        }
+            Verb::Learn => return None,
+        })
     }
-}
 
-impl HostAction {
     pub(super) fn all() -> impl Iterator<Item = HostAction> {
         use HostAction::*;
         [Up, Down, Release, Drain, Undrain, Freeze, Unfreeze, TestWake, Undo].into_iter()
@@ -130,11 +130,13 @@ impl HostAction {
 
     /// Whether the button of this action on `host` does what a sentence offers.
     pub(super) fn is_meant_by(self, offer: &SuggestedCommand, host: &HostView) -> bool {
-        let offered = match HostAction::from(offer.verb) {
-            HostAction::Release if host.draining => HostAction::Undrain,
+        let offered = match HostAction::of(offer.verb) {
+            Some(HostAction::Release) if host.draining => Some(HostAction::Undrain),
             action => action,
         };
-        self == offered && offer.host == host.name.as_str() && offer.verb != Verb::CancelBooking
+        offered == Some(self)
+            && offer.host == host.name.as_str()
+            && offer.verb != Verb::CancelBooking
     }
 
     /// Whether the action makes sense for the host's current state.
@@ -243,6 +245,15 @@ pub(super) fn stop_guest(guest: spot_model::Vmid) -> String {
     format!("/ask/stop-guest/{guest}")
 }
 
+/// The address that takes the present load of a guest for its idle load.
+pub(super) fn learn(guest: spot_model::Vmid) -> String {
+    format!("/ask/learn/{guest}")
+}
+
+pub(super) fn forget_idle_load(guest: spot_model::Vmid) -> String {
+    format!("/ask/forget/{guest}")
+}
+
 /// The address that ends the user's request for a guest.
 pub(super) fn release_guest(guest: spot_model::Vmid) -> String {
     format!("/ask/release-guest/{guest}")
@@ -290,12 +301,16 @@ pub(super) fn turning_off_since(status: &Status, host: &HostView) -> Option<Time
 /// The label and the address of the button for a command that a sentence offers, unless that would
 /// be refused now.
 pub(super) fn offered(offer: &SuggestedCommand, status: &Status) -> Option<(String, String)> {
+    if let Some(guest) = offer.guest {
+        return Some(("treat this load as idle".to_owned(), learn(spot_model::Vmid(guest))));
+    }
+
     let host = status.hosts.iter().find(|host| host.name.as_str() == offer.host)?;
     if offer.verb == Verb::CancelBooking {
         return Some(("cancel the booking".to_owned(), "/week#bookings".to_owned()));
     }
 
-    let action = HostAction::from(offer.verb);
+    let action = HostAction::of(offer.verb)?;
     if action.is_refused(status, host) {
         return None;
     }

@@ -13,7 +13,8 @@ use spot_service::problems::listed_fault;
 
 use super::page::{CARDS, PageContext, host_path, is_skipped_backup};
 use super::{
-    another_hour, bookings, buttons, day_bar, guests, host_controls, problem_titles, state_badge,
+    another_hour, bookings, buttons, day_bar, guests, host_controls, idle_load, problem_titles,
+    state_badge,
 };
 
 /// The cards of the overview, and the legend of their bars. The host's page has the rest.
@@ -99,7 +100,9 @@ pub(super) fn framed(
                 }
             }
             div.switches { (host_controls::main_buttons(ctx, host)) }
-            div.lines { (body) (another_hour::button(ctx, host)) (below) }
+            div.lines {
+                (body) (idle_load::offers(ctx, host)) (another_hour::button(ctx, host)) (below)
+            }
         }
     }
 }

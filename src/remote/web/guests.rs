@@ -11,6 +11,7 @@ use spot_planner::status::{
 
 use super::buttons::{release_guest, start_guest, stop_guest};
 use super::host_controls::unless_main_button;
+use super::idle_load;
 use super::page::{PageContext, encoded, host_path};
 
 /// A card shows this many guests, and folds the others.
@@ -44,6 +45,7 @@ pub(super) fn section(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                         @if let Some(evidence) = guest.use_evidence() {
                             p.small { (ctx.guest(guest.vmid)) " " (evidence) "." }
                         }
+                        (idle_load::learned(ctx, guest))
                     }
                 }
             }

@@ -198,7 +198,7 @@ fn offered_actions(remedy: &Text) -> Vec<HostAction> {
         .pieces()
         .into_iter()
         .filter_map(|(_, offer)| offer)
-        .map(|offer| offer.verb.into())
+        .filter_map(|offer| HostAction::of(offer.verb))
         .collect()
 }
 

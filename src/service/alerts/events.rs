@@ -6,6 +6,7 @@ use spot_planner::ledger::{BY_HAND, EndedLease};
 use spot_planner::status::{HostView, NOTHING, ProblemKey, ReasonView, Severity, Status};
 
 use super::power_off::{power_off_alert, use_limit_alert};
+use super::risen_level::risen_level_alert;
 use super::{Alert, block_alert, is_news};
 
 /// The events in this status. `began` is the first turn of the running service.
@@ -19,6 +20,7 @@ pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
     found.extend(status.hosts.iter().flat_map(|host| host_events(host, began, status)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
+    found.extend(status.guests.iter().filter_map(|guest| risen_level_alert(guest, status)));
     found.extend(commit_alert(status));
     found.extend(power_cut_alert(status));
     found

@@ -107,7 +107,10 @@ impl<'s> Announcement<'s> {
         // The limit of a use has a warning of its own.
         let reaches_use_limit =
             announcement.guests().any(|guest| use_limit_alert(guest, status).is_some());
+        // So has the end of a use by a risen idle level.
+        let has_risen_level = announcement.guests().any(|guest| guest.is_idle_by_risen_level);
         if reaches_use_limit
+            || has_risen_level
             || announcement.has_user_finished()
             || announcement.is_use_likely_to_go_on()
         {
@@ -307,7 +310,7 @@ impl<'s> Announcement<'s> {
 }
 
 /// Whether `spot` will try to power `host` off once its reasons have ended.
-fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
+pub(super) fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
     if status.mode != ModeCode::Act || host.state != StateCode::On || host.draining {
         return false;
     }

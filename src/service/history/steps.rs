@@ -22,6 +22,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         Entry::HostUp { how, .. } => matches!(how, BootCause::Woken | BootCause::Found),
         Entry::HostReady { boot_seconds, .. } => boot_seconds.is_none(),
         Entry::Note { is_step, .. } => *is_step,
+        Entry::IdleLevelLearned { ends_use, .. } => !ends_use,
         Entry::WayTried { woke, .. } => *woke,
         Entry::HookEnded { failure, .. } => failure.is_none(),
         Entry::BackupOver { how, .. } => how == TASK_OK,
@@ -70,8 +71,6 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::HealthSeen { .. }
         | Entry::HostEquipped { .. }
         | Entry::HostProcessor { .. }
-        | Entry::IdleLevelLearned { .. }
-        | Entry::IdlePeaksLearned { .. }
         | Entry::InventorySeen { .. }
         | Entry::TemplatesSeen { .. }
         | Entry::LoginsChanged { .. }
@@ -79,6 +78,7 @@ pub(super) fn is_step(entry: &Entry) -> bool {
         | Entry::StartupMeasured { .. }
         | Entry::StoragesMissing { .. }
         | Entry::TrafficChanged { .. }
+        | Entry::TrafficUnread { .. }
         | Entry::VotesSeen { .. }
         | Entry::WakeCardSeen { .. }
         | Entry::WakeProven { .. }

@@ -1,4 +1,4 @@
-//! Converts a journal of the schemas 1 to 12. Only this module knows their forms.
+//! Converts a journal of the schemas 1 to 13. Only this module knows their forms.
 //!
 //! The ledger is worked out by the old rules, and stored as a snapshot at the last entry. The old
 //! entries are then only history. They keep their numbers, kinds and sentences, and are rewritten
@@ -24,6 +24,8 @@ use super::{Journal, JournalError, StateRow, from_nanoseconds, nanoseconds};
 
 /// From this schema on, entries and snapshots have their present form.
 const FIRST_OF_PRESENT_FORM: i64 = 11;
+/// The same for the saved problems.
+const FIRST_WITH_PRESENT_PROBLEMS: i64 = 13;
 
 /// The state after the last old entry, and the entries that have a new form, by number.
 struct Conversion {
@@ -34,15 +36,19 @@ struct Conversion {
 impl Journal {
     /// Converts the journal in one transaction.
     pub(super) fn migrate(&self) -> Result<(), JournalError> {
+        let schema = self.schema()?;
         let conversion =
-            if self.schema()? < FIRST_OF_PRESENT_FORM { Some(self.conversion()?) } else { None };
+            if schema < FIRST_OF_PRESENT_FORM { Some(self.conversion()?) } else { None };
 
         let sql = |fault| self.fault(fault);
         let transaction = self.connection.unchecked_transaction().map_err(sql)?;
         if let Some(conversion) = conversion {
             self.write_conversion(conversion).map_err(sql)?;
         }
-        self.convert_problems()?;
+        self.keep_peaks_as_notes().map_err(sql)?;
+        if schema < FIRST_WITH_PRESENT_PROBLEMS {
+            self.convert_problems()?;
+        }
         transaction.pragma_update(None, "user_version", SCHEMA).map_err(sql)?;
         transaction.commit().map_err(sql)
     }
@@ -55,9 +61,7 @@ impl Journal {
         let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
 
         for (seq, entry) in &rewritten {
-            self.connection
-                .prepare_cached("UPDATE entries SET entry = ?2 WHERE seq = ?1")?
-                .execute(params![seq, entry.to_string()])?;
+            self.rewrite(*seq, entry)?;
         }
 
         self.connection.execute_batch("DELETE FROM snapshots; DROP TABLE IF EXISTS converted;")?;
@@ -105,6 +109,28 @@ impl Journal {
             schema_1::finish(&mut ledger);
         }
         Ok(Conversion { ledger, rewritten })
+    }
+
+    /// Schema 13 had entries about the peaks of guests. Nothing depends on them any more.
+    fn keep_peaks_as_notes(&self) -> rusqlite::Result<()> {
+        let old: Vec<(i64, String)> = self
+            .connection
+            .prepare("SELECT seq, entry FROM entries WHERE kind = 'idle_peaks_learned'")?
+            .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?
+            .collect::<Result<_, _>>()?;
+
+        for (seq, text) in old {
+            let Ok(entry) = serde_json::from_str(&text) else { continue };
+            self.rewrite(seq, &entries::upgraded(entry))?;
+        }
+        Ok(())
+    }
+
+    fn rewrite(&self, seq: i64, entry: &Value) -> rusqlite::Result<()> {
+        self.connection
+            .prepare_cached("UPDATE entries SET entry = ?2 WHERE seq = ?1")?
+            .execute(params![seq, entry.to_string()])?;
+        Ok(())
     }
 
     fn convert_problems(&self) -> Result<(), JournalError> {

@@ -12,7 +12,7 @@ use super::{BUSY_TIMEOUT, Journal, JournalError};
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
 /// The schema of this version. A journal with a higher number is refused.
-pub(super) const SCHEMA: i32 = 13;
+pub(super) const SCHEMA: i32 = 14;
 /// The folder beside the journal that keeps the state of the older version, for going back.
 const BACKUP_FOLDER: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
 

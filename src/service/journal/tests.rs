@@ -122,10 +122,10 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 14).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 15).unwrap();
 
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 14"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 15"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.
@@ -464,6 +464,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("10", 10, 1842),
         ("10-defaults", 10, 83),
         ("11", 11, 157),
+        ("13", 13, 169),
     ];
 
     for (name, old, entries) in journals {
@@ -480,7 +481,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         }
 
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 13));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 14));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);
@@ -516,6 +517,33 @@ fn a_journal_of_schema_13_keeps_its_history() {
     assert_eq!(*store.ledger(), looked);
     let history = Journal::read_only(&path).unwrap().history(&HistoryFilter::default());
     assert_eq!(history.unwrap().len(), 169);
+}
+
+#[test]
+fn a_journal_of_schema_13_keeps_its_levels_its_problems_and_its_entries_about_peaks() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("journal.db");
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/journals/13/journal.db");
+    std::fs::write(&path, std::fs::read(kept).unwrap()).unwrap();
+
+    let peaks = r#"{"effects":[],"entry":"idle_peaks_learned","guest":300,"cpu_percent":35}"#;
+    let add = "INSERT INTO entries
+        SELECT seq + 1, at, monotonic, cluster, term, 'idle_peaks_learned', NULL, 300, ?1
+        FROM entries ORDER BY seq DESC LIMIT 1";
+    Connection::open(&path).unwrap().execute(add, [peaks]).unwrap();
+    let saved_problems = || {
+        let read = |row: &rusqlite::Row<'_>| row.get::<_, String>(0);
+        Connection::open(&path).unwrap().query_row("SELECT json FROM problems", [], read).unwrap()
+    };
+    let before = saved_problems();
+
+    let store = Journal::open(&path, "homelab", "outside").unwrap();
+
+    assert_eq!(store.ledger().uses.idle_levels[&Vmid(300)].cpu_percent, 12);
+    assert_eq!(saved_problems(), before);
+    let history = Journal::read_only(&path).unwrap().history(&HistoryFilter::default()).unwrap();
+    let last = history.last().unwrap().entry.to_string();
+    assert!(last.starts_with("guest 300 has short peaks of up to 35 % CPU"), "{last}");
 }
 
 #[test]

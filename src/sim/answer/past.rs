@@ -78,12 +78,13 @@ pub(super) fn of_host(context: &RequestContext, node: &str) -> Answer {
     let (share, memory) = context.world.used()[&host.name];
 
     let row = |time: i64| {
-        let Some(sent) = sent_by_host(context.world, host, &frame, time) else {
+        let Some(Draw { sent, received, .. }) = traffic_of_host(context.world, host, &frame, time)
+        else {
             return json!({ "time": time });
         };
         let mut row = json!({
             "time": time, "cpu": share, "maxcpu": host.cores,
-            "memused": memory, "memtotal": host.memory_bytes, "netin": 0, "netout": sent,
+            "memused": memory, "memtotal": host.memory_bytes, "netin": received, "netout": sent,
         });
         if context.is_pve_9() {
             for resource in ["cpu", "io", "memory"] {
@@ -95,26 +96,31 @@ pub(super) fn of_host(context: &RequestContext, node: &str) -> Answer {
     Ok(frame.ends().map(row).collect::<Value>().into())
 }
 
-/// The bytes per second that a host has sent in one row, with its guests; `None` if it was off.
-fn sent_by_host(world: &World, host: &Host, frame: &Frame, time: i64) -> Option<f64> {
+/// What a host has sent and received in one row, with its guests; `None` if it was off.
+fn traffic_of_host(world: &World, host: &Host, frame: &Frame, time: i64) -> Option<Draw> {
     if frame.is_before(time, world.start()) {
         let is_known = !frame.is_before(time, world.habits.history_since);
-        return (is_known && host.phase.in_cluster()).then_some(0.0);
+        return (is_known && host.phase.in_cluster()).then(Draw::default);
     }
 
     let from = time - frame.step;
     let own = world.played.hosts.get(&host.name)?.between(from, time);
     let seconds: i64 = own.clone().map(|period| period.seconds()).sum();
-    let own_bytes: f64 = own.map(|period| *period.state as f64 * period.seconds() as f64).sum();
+    let own = own.map(|period| {
+        let (sent, received) = (period.state.sent as f64, period.state.received as f64);
+        (Draw { sent, received, ..Draw::default() }, period.seconds())
+    });
 
     let of_guests = world.played.guests.values().flat_map(|track| track.between(from, time));
-    let guest_bytes: f64 = of_guests
-        .filter_map(|period| {
-            let load = period.state.filter(|load| load.host == host.number)?;
-            Some(load.average(period.from, period.until).sent * period.seconds() as f64)
-        })
-        .sum();
-    frame.is_enough(seconds).then(|| (own_bytes + guest_bytes) / seconds as f64)
+    let of_guests = of_guests.filter_map(|period| {
+        let load = period.state.filter(|load| load.host == host.number)?;
+        Some((load.average(period.from, period.until), period.seconds()))
+    });
+
+    let add = |row: Draw, (draw, lasts): (Draw, i64)| {
+        row.zip(draw, |sum, rate| sum + rate * lasts as f64 / seconds as f64)
+    };
+    frame.is_enough(seconds).then(|| own.chain(of_guests).fold(Draw::default(), add))
 }
 
 /// One row of a guest's history. Unknown values are left out: a row without data has only its
@@ -227,10 +233,14 @@ fn before_start(
     }
 
     let Some(routine) = world.habits.routines.get(&guest.vmid) else {
-        return if *has_run { RowState::Running(guest.load.idle()) } else { RowState::Stopped };
+        return if *has_run {
+            RowState::Running(guest.load.idle_before_start)
+        } else {
+            RowState::Stopped
+        };
     };
 
-    let (mut draw, used) = load_by_habits(guest.load.idle(), frame, time, uses);
+    let (mut draw, used) = load_by_habits(guest.load.idle_before_start, frame, time, uses);
     if routine.on_demand && used < 0.5 {
         return RowState::Stopped;
     }

@@ -28,6 +28,7 @@ const COMMANDS: &[&str] = &[
     "freeze",
     "unfreeze",
     "test-wake",
+    "learn",
 ];
 /// The options of a command.
 const OPTIONS: &[&str] = &["by", "for", "from", "until", "because", "yes"];
@@ -261,6 +262,13 @@ impl StoryDraft {
         let CommandOptions { by, confirmed, for_seconds, from, until, because } =
             CommandOptions::read(reader, fields, calendar)?;
 
+        if verb == "learn" {
+            let word = reader.word(located, "write the number of a guest")?;
+            let ask = Command::Learn { guest: self.guest(reader, located, word)?.into() };
+            self.events.push((after, ScenarioEvent::Command { ask, by, confirmed }));
+            return Some(());
+        }
+
         let mut hosts = Vec::new();
         let mut guest = None;
         for subject in reader.list_or_one(located, "write a host or a list of hosts")? {
@@ -314,7 +322,7 @@ impl StoryDraft {
     }
 }
 
-/// The command for one host, for any verb except `up`, `down` and `skip`.
+/// The command for one host, for any verb except `up`, `down`, `skip` and `learn`.
 fn host_command(verb: &str, host: HostName, from: Option<Timestamp>) -> Command {
     match verb {
         "undo" | "release" if from.is_some() => Command::CancelBooking { host, from, key: None },

@@ -381,8 +381,16 @@ policies:
     };
 
     for said in outputs() {
-        assert!(said.contains("guest 200 is never idle") && said.contains(rule), "{said}");
+        assert!(said.contains("guest 200 is never idle") && said.contains("learn 200"), "{said}");
         assert_eq!(said.matches("is never idle").count(), 1, "{said}");
+    }
+
+    home.write(FILE, &policy.replace("shutdown }", "shutdown, in_use: { cpu: 20% } }"));
+    for said in outputs() {
+        assert!(
+            said.contains("because the policy sets the threshold") && said.contains(rule),
+            "{said}"
+        );
     }
 
     home.write(FILE, &policy.replace("guests:\n", &format!("guests:\n  {rule}\n")));

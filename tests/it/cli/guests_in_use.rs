@@ -63,6 +63,52 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     }
 }
 
+/// The same home with a camera recorder, which is beyond the limits of an idle level.
+fn with_recorder(script: &str) -> Home {
+    let habits = "habits: [{ days: Mon-Fri, from: '03:00', for: 18h }]";
+    let world = WORLD.replace(habits, "cores: 4\n    idle_load: { cpu: 30%, received: 2 MB/s }");
+    Home::of(&format!("{world}script: [{script}]\n"), POLICY)
+}
+
+fn output_on_one_line(home: &Home, command: &[&str]) -> String {
+    let (_, out, err) = home.spot(command);
+    (out + &err).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_guest_is_no_longer_called_never_idle_after_spot_learn() {
+    let home = with_recorder("");
+    let mut service = home.service();
+    service.says("guest 201 is in use");
+    let is_named = || {
+        [&["doctor"][..], &["check", "--live"]]
+            .map(|command| output_on_one_line(&home, command).contains("is never idle"))
+    };
+    assert_eq!(is_named(), [true; 2]);
+
+    // The service has only just started, but PVE's history shows this load for a whole day.
+    let said = output_on_one_line(&home, &["learn", "jellyfin"]);
+    assert!(said.contains("from 45 % CPU") && said.contains("or 3 MB/s received"), "{said}");
+    assert_eq!(is_named(), [false; 2]);
+
+    output_on_one_line(&home, &["learn", "201", "--forget"]);
+    assert_eq!(is_named(), [true; 2]);
+}
+
+#[test]
+fn doctor_names_the_histories_that_cannot_be_read() {
+    let home = with_recorder(
+        "{ after: 0s, answers: { path: rrddata, times: 1000, how: { status: 500 } } }",
+    );
+
+    let said = output_on_one_line(&home, &["doctor"]);
+    for words in
+        ["cannot read the network traffic of host2", "cannot read the past load of guest 201"]
+    {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+}
+
 /// What the journal says about a game that is played from 18:05 on.
 fn journal_of_a_game(rule: &str, event: &str) -> String {
     let story = format!(

@@ -77,9 +77,9 @@ fn ask(question: &Question) -> Answer {
 
 #[test]
 fn only_what_the_host_itself_has_sent_is_left_without_its_guests() {
-    let Answer::HostTraffic(minutes) = ask(&Question::HostTraffic("pve1".into())) else { panic!() };
+    let Answer::HostTraffic(traffic) = ask(&Question::HostTraffic("pve1".into())) else { panic!() };
 
-    let busy = minutes.iter().filter(|minute| minute.bytes_per_second > 1_000);
+    let busy = traffic.minutes.iter().filter(|minute| minute.bytes_per_second > 1_000);
     let busy: Vec<_> =
         busy.map(|minute| (minute.until.as_second(), minute.bytes_per_second / 100_000)).collect();
     assert_eq!(busy, [(1_799_461_800, 9), (1_799_461_860, 9), (1_799_461_920, 9)]);
@@ -89,7 +89,8 @@ fn only_what_the_host_itself_has_sent_is_left_without_its_guests() {
 fn the_idle_level_of_the_container_is_found_between_its_uses_and_breaks() {
     let Answer::GuestHistory(history) = ask(&Question::GuestHistory(Vmid(100))) else { panic!() };
 
-    let level = idle_level::counted(&history.steps).expect("it has run for a whole day");
+    let summary = idle_level::summary(&history.steps).filter(|summary| summary.has_whole_day);
+    let level = summary.expect("it has run for a whole day").level;
     let rounded = [level.cpu * 100.0, level.sent_per_second / 1e3, level.received_per_second / 1e3];
     assert_eq!((history.cores, rounded.map(f64::round)), (Some(1), [1.0; 3]));
 }

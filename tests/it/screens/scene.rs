@@ -219,7 +219,7 @@ impl Scene {
         self.steps.send(step).expect("the story has not ended");
         self.last = self.turns.recv().expect("the story has not ended");
         let status = &self.last.published.status;
-        self.sent.extend(due_notices(&mut self.outbox, status));
+        self.sent.extend(due_notices(&mut self.outbox, status, None));
     }
 
     /// Responds to the program, one connection after the other, until it has exited.

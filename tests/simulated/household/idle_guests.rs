@@ -29,7 +29,7 @@ pub const NOISY: &[Profile] = &[
     ("prometheus", "{ cores: 2, idle_load: { cpu: 8%, network: 40 kB/s } }"),
 ];
 
-/// The peaks of these count as use for a day.
+/// The peaks of these are part of their idle level.
 pub const PEAKING: &[Profile] = &[
     ("nextcloud", "spikes: { every: 5m, for: 30s, cpu: 20% }"),
     ("radarr", "spikes: { every: 1m, for: 10s, cpu: 40% }"),
@@ -61,6 +61,11 @@ pub fn add_to_sleepers(home: &mut Home, random: &mut Rng) {
         let profile = pick(random, &[NOISY, QUIET].concat());
         add(home, (vmid, profile.0, host), &keys(profile));
     }
+}
+
+/// Whether [`add_to_sleepers`] has added this guest.
+pub fn is_unused(vmid: Vmid) -> bool {
+    (FIRST_VMID..FIRST_VMID + 100).contains(&vmid.0)
 }
 
 /// Adds a guest with these further keys, under the README's rule.

@@ -55,8 +55,6 @@ struct NoisyHome {
     harmless: Vec<(&'static str, Vmid)>,
     /// How long a film goes on after the window has closed.
     film_runs_over: Duration,
-    /// The first day after which the host must sleep.
-    first_night: u32,
 }
 
 #[derive(Default)]
@@ -135,8 +133,7 @@ impl NoisyHome {
         }
 
         let harmless = added.split_off(noisy.len());
-        let first_night = u32::from(peaking.is_some());
-        NoisyHome { home: Rc::new(home), host, noisy: added, harmless, film_runs_over, first_night }
+        NoisyHome { home: Rc::new(home), host, noisy: added, harmless, film_runs_over }
     }
 
     /// The nights in which a film was cut, or the host did not sleep although nothing kept it on.
@@ -154,7 +151,7 @@ impl NoisyHome {
                 found.push(format!("the film of day {day} was cut"));
             }
 
-            let must_sleep = self.noisy.is_empty() && day >= self.first_night;
+            let must_sleep = self.noisy.is_empty();
             if must_sleep && is_up(Subject::Host(self.host), film_ends, film_ends + SLEEPS_WITHIN) {
                 found.push(format!("{} did not sleep after the film of day {day}", self.host));
             }

@@ -15,6 +15,7 @@ use crate::exceptions::{
 use crate::hibernation::DESKTOP;
 use crate::home::{Host, Shape, list};
 use crate::house::{House, Taken, written};
+use crate::idle_guests;
 use crate::periods::{NEVER, hours, minutes};
 use crate::remedies::{commands, merge, policy_lines};
 
@@ -251,8 +252,14 @@ fn guest_in(sentence: &str) -> Option<Vmid> {
     rest.split(|sign: char| !sign.is_ascii_digit()).next()?.parse().ok().map(Vmid)
 }
 
-/// Runs a command for a host, unless it would undo what the owner has chosen.
+/// Runs a command, unless it would undo what the owner has chosen.
 async fn run(house: &House, command: Value) -> Option<()> {
+    if let Some(guest) = command.get("learn") {
+        // The owner knows which guests nobody uses, and calls no real work idle.
+        let vmid = Vmid(guest.as_str()?.parse().ok()?);
+        return idle_guests::is_unused(vmid).then(|| house.tell_spot(command));
+    }
+
     let host = command
         .as_object()?
         .values()

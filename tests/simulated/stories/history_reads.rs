@@ -11,7 +11,8 @@ use spot_policy::text::{PolicyFile, render};
 use spot_story::play::Hooks;
 use spot_story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
 
-/// Guest 200 is noisy on a host that may sleep, 201 is quiet there, and 202 is noisy on host1.
+/// Guest 200 is noisy on a host that may sleep, 201 is quiet there, and 202 is noisy on host1. Guest
+/// 203 has a cron job.
 const HOME: &str = "
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }]
@@ -19,6 +20,7 @@ guests:
   - { vmid: 200, kind: vm, host: host2, cores: 2, onboot: true, idle_load: { cpu: 18% } }
   - { vmid: 201, kind: vm, host: host2, cores: 2, onboot: true, idle_load: { cpu: 4% } }
   - { vmid: 202, kind: vm, host: host1, cores: 2, idle_load: { cpu: 18% } }
+  - { vmid: 203, kind: vm, host: host2, cores: 2, onboot: true, spikes: { every: 5m } }
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -61,7 +63,13 @@ fn count_reads() -> Result<(), Failed> {
     let reads = Rc::new(Reads::default());
     block_on_local(record_beside(&story, &reads));
 
-    let found = reads.0.take();
+    let mut found = reads.0.take();
+    // Beside its history, its minutes are read every ten minutes of the three hours, and at the end.
+    let with_peaks = found.remove("203").unwrap_or_default();
+    if !(6 + 15..=6 + 19).contains(&with_peaks) {
+        return Err(format!("the history of guest 203 was read {with_peaks} times").into());
+    }
+
     // On PVE 8 each of the three readings takes two requests, because the month is too coarse.
     let expected = BTreeMap::from([("200".to_owned(), 6), ("host2".to_owned(), 1)]);
     if found == expected { Ok(()) } else { Err(format!("it has read {found:?}").into()) }

@@ -1,4 +1,5 @@
-# The empty server takes 18 %, and on Thursday people play until 01:00. The server has no history, so it costs the first night.
+# The empty server takes 18 %, and on Thursday people play until 01:00. The server has no history, so it costs the first
+# night, until the owner says that this load is idle.
 home: pair
 hosts: [{ name: host2, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
@@ -15,6 +16,7 @@ policy:
   policies: [{ name: hours, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
+  - { at: "Tue 08:00", learn: 200 }
   - { at: "Thu 20:00", load: { guest: 200, cpu: 50%, network: 120 kB/s } }
   - { at: "Fri 01:00", load: { guest: 200, cpu: 18%, network: 0 kB/s } }
 ends: Fri 02:00

@@ -1,4 +1,4 @@
-# After the restart of spot, PVE refuses to show any history.
+# After the restart of spot, PVE refuses to show any history. So the sleep waits 20 minutes for that of the host.
 home: stock
 hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }, { name: host3, state: off }]
 guests:
@@ -14,7 +14,8 @@ policy:
 begins: Mon 16:00
 events:
   - { at: "Mon 20:00", service_down: 1m }
-  - { at: "Mon 20:00", answers: { path: rrddata, how: { status: 500 } } }
+  - { at: "Mon 20:00", answers: { path: rrddata, times: 1000, how: { status: 500 } } }
 ends: Tue 01:00
 expect:
-  - { from: "Mon 23:10", off: [host2] }
+  - { at: "Mon 23:15", on: [host2], shown: [unread], of: [host2] }
+  - { from: "Mon 23:30", off: [host2] }

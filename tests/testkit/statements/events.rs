@@ -8,7 +8,7 @@ use spot_planner::ledger::{Entry, QUICK_RESTART};
 use spot_planner::status::{AlertKind, GuestRuleView, GuestView, Published};
 use spot_policy::Condition;
 use spot_service::{Command, GuestRef};
-use spot_sim::script::{Load, Subject};
+use spot_sim::script::{Load, NewIdleLoad, Subject};
 use spot_sim::{Event, Phase, World};
 use spot_story::play::ScenarioEvent;
 
@@ -54,7 +54,9 @@ impl Input {
             Command::Down { hosts, .. } | Command::BookOff { hosts, .. } => {
                 hosts.iter().cloned().map(Input::Host).collect()
             }
-            Command::StopGuest { guest } => vec![Input::Guest(guest.clone())],
+            Command::StopGuest { guest } | Command::Learn { guest } => {
+                vec![Input::Guest(guest.clone())]
+            }
             Command::AnotherHour { host, .. }
             | Command::CancelBooking { host, .. }
             | Command::Drain { host, .. }
@@ -296,7 +298,7 @@ impl Home<'_> {
 
 pub(super) fn excuse_for(event: &Event) -> Excuse {
     match event {
-        Event::Load(Load { guest: Some(_), memory: None, .. }) => Excuse::Use,
+        Event::Load(Load { guest: Some(_), memory: None, .. }) | Event::IdleLoad(_) => Excuse::Use,
         Event::Knock(_) => Excuse::Client,
         _ => Excuse::ClusterEvent,
     }
@@ -311,6 +313,7 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::HibernationFails(guest)
         | Event::StateStorageFull(guest)
         | Event::Hide(guest)
+        | Event::IdleLoad(NewIdleLoad { guest, .. })
         | Event::Knock(Subject::Guest(guest))
         | Event::LockGuest { guest, .. }
         | Event::Migrate { guest, .. }

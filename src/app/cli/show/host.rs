@@ -11,6 +11,7 @@ use spot_planner::status::{
 
 use super::sections::{
     blocks, bookings, hosts_kept_on, in_progress, never_idle, problems_to_accept,
+    unreadable_histories,
 };
 use super::{screen, section};
 use crate::terminal::hints::adapt_commands;
@@ -36,6 +37,7 @@ pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
         in_progress(console, &why.operations, std::slice::from_ref(host)),
         problems_to_accept(console, &why.problems),
         never_idle(console, status, |guest| guest.host == host.name),
+        unreadable_histories(console, status, |guest| guest.host == host.name),
         blocks(console, &other_blocks),
         bookings(console, &why.bookings),
         hosts_kept_on(console, &status.staying_guests(host)),

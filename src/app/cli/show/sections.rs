@@ -1,6 +1,7 @@
 //! The sections that several screens share. A section without content is an empty string.
 
 use spot_messages::{BlockCode, Text};
+use spot_planner::plan::reports::never_idle;
 use spot_planner::status::{
     BlockView, BookingView, CarrierView, GuestView, HostView, ImmobileGuestView, OperationView,
     OtherwiseCode, Problem, Purpose, PurposeCode, Status, VoterView,
@@ -79,8 +80,8 @@ pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
     section(console, "PROBLEMS", &out)
 }
 
-/// Those of the `wanted` guests that are never idle, each with the rule to paste. Once their host has
-/// missed its sleep, that problem has the rules instead.
+/// Those of the `wanted` guests that are never idle, each with its remedy. Once their host has missed
+/// its sleep, that problem has the remedies instead.
 pub fn never_idle(
     console: &Console,
     status: &Status,
@@ -96,9 +97,24 @@ pub fn never_idle(
     let guests = status.guests.iter().filter(|guest| wanted(guest) && !is_reported(guest));
     for found in guests.filter_map(|guest| guest.never_idle.as_ref()) {
         out += &console.paragraph("  ", "  ", &console.text(&found.sentence.as_str().into()));
-        out += &remedy_line(console, &found.remedy.as_str().into());
+        out += &remedy_line(console, &found.remedy);
     }
     section(console, "NEVER IDLE", &out)
+}
+
+/// Those of the `wanted` guests whose past load cannot be read.
+pub fn unreadable_histories(
+    console: &Console,
+    status: &Status,
+    wanted: impl Fn(&GuestView) -> bool,
+) -> String {
+    let sentence = |guest: &GuestView| {
+        let sentence = never_idle::unreadable(guest.vmid, guest.history_unreadable.as_ref()?);
+        Some(console.paragraph("  ", "  ", &console.text(&sentence.into())))
+    };
+    let out: String =
+        status.guests.iter().filter(|guest| wanted(guest)).filter_map(sentence).collect();
+    section(console, "UNREADABLE HISTORY", &out)
 }
 
 /// The heading of the blocks that keep `spot` from doing something.

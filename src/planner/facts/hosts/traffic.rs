@@ -1,43 +1,72 @@
-//! Whether a host sends data of its own, as when somebody watches a film from a share that runs on
-//! the host and not in a guest.
+//! Whether a host has network traffic of its own, as when somebody watches a film from a share that
+//! runs on the host and not in a guest.
 //!
-//! PVE's history shows what has left the host. What its guests have sent is subtracted when that is
-//! read, and the minutes in which PVE itself has copied data are left out here.
+//! PVE's history shows the traffic of the host, minute by minute. That of its guests is subtracted
+//! when it is read, and the minutes in which PVE itself has copied data are left out here.
 
 use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::history::HOST_SENT_BYTES_PER_SECOND;
+use spot_model::history::HOST_BUSY_BYTES_PER_SECOND;
 use spot_model::{
-    Answer, HostName, ObservedReplication, Question, SentMinute, StampedAnswer, TaskKind,
+    Answer, HostName, ObservedReplication, Question, StampedAnswer, TaskKind, TrafficMinute,
 };
 use spot_policy::Inhibitor;
 
 use crate::facts::Facts;
+use crate::facts::usage::load::BURST_RETURNS_WITHIN;
 use crate::ledger::Entry;
 
 /// The history of a host is read again after this time, just before its last reading expires.
 const READ_EVERY: Duration = Duration::from_secs(570);
-/// The traffic is averaged over so many minutes.
-const AVERAGED_MINUTES: usize = 10;
+/// It is read sooner if a use is about to end, or if the sleep waits for a reading that has failed.
+/// But never more often than this.
+const READ_AT_MOST_EVERY: Duration = Duration::from_mins(2);
+/// So many busy minutes in a row are a use. One minute of traffic can show in two.
+const MINUTES_IN_A_ROW: u32 = 3;
+/// A use is over after so many quiet minutes.
+const QUIET_MINUTES: u32 = 20;
+/// Fewer minutes than these cannot show that a host is idle.
+const FEWEST_MINUTES: usize = 10;
+/// A sleep waits this long for a history that cannot be read.
+const UNREAD_WAIT: Duration = Duration::from_mins(20);
 const MINUTE: Duration = Duration::from_mins(1);
 /// PVE measures every ten seconds, so the traffic of a task can show this long before and after it.
 const COPY_MARGIN: Duration = Duration::from_secs(30);
 /// The history of a host covers this time.
 const HISTORY: Duration = Duration::from_hours(1);
 
-/// Since when `host` has been sending data of its own, if that matters for its sleep.
+/// What the minutes of a host show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verdict {
+    Idle,
+    /// The use is over after so many further quiet minutes.
+    InUse {
+        minutes_left: u32,
+    },
+}
+
+/// Since when `host` has had traffic of its own, if that matters for its sleep.
 pub fn since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     facts.ledger.host(host).sends_since.filter(|_| matters(facts, host))
 }
 
-/// What must be read to judge the traffic of `host`; nothing while the last reading is recent.
-pub fn due_questions(facts: &Facts<'_>, host: &HostName) -> Vec<Question> {
-    if age_of_reading(facts, host).is_some_and(|age| age < READ_EVERY) {
-        return Vec::new();
-    }
-    vec![Question::HostTraffic(host.clone()), Question::Replications]
+/// What must be read to judge the traffic of `host`.
+pub fn questions(host: &HostName) -> [Question; 2] {
+    [Question::HostTraffic(host.clone()), Question::Replications]
+}
+
+/// When the history of `host` must be read again.
+pub fn next_reading(facts: &Facts<'_>, host: &HostName) -> Timestamp {
+    let Some(age) = age_of_reading(facts, host) else { return facts.now };
+
+    let every = match verdict(facts, host) {
+        Some(Verdict::InUse { minutes_left }) => MINUTE * minutes_left,
+        None if end_of_unread_wait(facts, host).is_some() => READ_AT_MOST_EVERY,
+        Some(Verdict::Idle) | None => READ_EVERY,
+    };
+    facts.now + every.clamp(READ_AT_MOST_EVERY, READ_EVERY).saturating_sub(age)
 }
 
 /// How old the last reading of the history is, unless it has expired or is of an earlier boot.
@@ -51,23 +80,47 @@ fn reading_of_this_boot<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a St
     (facts.ledger.host(host).since <= Some(read.asked.civil)).then_some(read)
 }
 
+/// Why the last reading of the history has failed, if it has.
+pub fn why_unreadable<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a str> {
+    let gap = reading_of_this_boot(facts, host)?.answer.as_ref().err()?;
+    Some(&gap.why)
+}
+
+/// Until when the sleep of `host` waits for a history that cannot be read, if it still does.
+pub fn end_of_unread_wait(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let read = reading_of_this_boot(facts, host).filter(|read| read.answer.is_err())?;
+    let began = unread_since(facts, host, read).unwrap_or(read.asked.civil);
+    Some(began + UNREAD_WAIT).filter(|end| facts.now < *end)
+}
+
+/// When the wait began to which a failed reading belongs. One that comes an hour later belongs to
+/// another sleep.
+fn unread_since(facts: &Facts<'_>, host: &HostName, read: &StampedAnswer) -> Option<Timestamp> {
+    let since = *facts.ledger.uses.traffic_unread.get(host)?;
+    (read.asked.civil < since + HISTORY).then_some(since)
+}
+
 /// Whether the guests of `host` are leaving it, or have just left. Its history then still shows their
 /// traffic, which can no longer be told from its own.
 pub fn is_after_drain(facts: &Facts<'_>, host: &HostName) -> bool {
-    let since = facts.now - MINUTE * AVERAGED_MINUTES as u32;
+    let since = facts.now - MINUTE * QUIET_MINUTES;
     let has_moved_a_guest = facts.seen.tasks.iter().any(|task| {
         task.moves() && task.host == *host && task.ended_at.is_none_or(|ended| since < ended)
     });
     facts.ledger.has_begun_power_off(host) || (has_moved_a_guest && facts.runs_no_guest(host))
 }
 
-/// Whether the traffic of `host` can show a use. It cannot if the host also sends the data of disks.
+/// Whether the traffic of `host` can show a use. It cannot if that includes the data of disks.
 pub fn matters(facts: &Facts<'_>, host: &HostName) -> bool {
+    may_matter(facts, host) && !has_guest_on_network_storage(facts, host)
+}
+
+/// The same, whichever guests run on it.
+pub fn may_matter(facts: &Facts<'_>, host: &HostName) -> bool {
     let settings = facts.policy.host(host);
     !facts.is_always_on(host)
         && settings.is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Traffic))
         && !replicates_disks(facts, host)
-        && !has_guest_on_network_storage(facts, host)
 }
 
 /// Whether `host` takes part in Ceph or DRBD, which send whenever any guest writes.
@@ -90,43 +143,75 @@ fn has_guest_on_network_storage(facts: &Facts<'_>, host: &HostName) -> bool {
     })
 }
 
-/// The hosts whose newest history says something else than the journal. A host keeps its verdict
-/// while it is being drained, and while its history cannot be read or says nothing.
+/// The hosts whose newest history says something else than the journal, or cannot be read. A host
+/// keeps its verdict while it is being drained, and while its history says nothing.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
-    for host in facts.policy.hosts().keys().filter(|host| !facts.is_leaving(host)) {
+    for host in facts.policy.hosts().keys() {
         let record = facts.ledger.host(host);
         let (true, Some(read)) = (record.member, reading_of_this_boot(facts, host)) else {
             continue;
         };
 
-        let Ok(Answer::HostTraffic(minutes)) = &read.answer else { continue };
-        let Some(sends) = is_use(minutes, record.booted, &copies(facts, host)) else { continue };
-        if sends != record.sends_since.is_some() {
-            entries.push(Entry::TrafficChanged { host: host.clone(), sends });
+        let is_in_use = record.sends_since.is_some();
+        if let Err(gap) = &read.answer {
+            if !is_in_use && unread_since(facts, host, read).is_none() {
+                entries.push(Entry::TrafficUnread { host: host.clone(), why: gap.why.clone() });
+            }
+        } else if !facts.is_leaving(host)
+            && verdict(facts, host).is_some_and(|verdict| (verdict != Verdict::Idle) != is_in_use)
+        {
+            entries.push(Entry::TrafficChanged { host: host.clone(), sends: !is_in_use });
         }
     }
     entries
 }
 
-/// Whether a host has sent enough in the last ten of its minutes since it `booted` that are free of
-/// `copies`. So a film that goes on during a backup is still seen when that backup ends. `None` if
-/// too few minutes are left to tell.
-fn is_use(
-    minutes: &[SentMinute],
+fn verdict(facts: &Facts<'_>, host: &HostName) -> Option<Verdict> {
+    let Ok(Answer::HostTraffic(traffic)) = &reading_of_this_boot(facts, host)?.answer else {
+        return None;
+    };
+    judge(&traffic.minutes, facts.ledger.host(host).booted, &copies(facts, host))
+}
+
+/// Judges the minutes since a host `booted` that are free of `copies`. The others do not count as
+/// quiet, so a film that goes on during a backup is still seen when that backup ends. `None` if too
+/// few minutes are left to tell.
+fn judge(
+    minutes: &[TrafficMinute],
     booted: Option<Timestamp>,
     copies: &[Range<Timestamp>],
-) -> Option<bool> {
-    let is_free = |minute: &&SentMinute| {
+) -> Option<Verdict> {
+    let is_free = |minute: &&TrafficMinute| {
         let (from, until) = (minute.until - MINUTE - COPY_MARGIN, minute.until + COPY_MARGIN);
         booted <= Some(minute.until)
             && copies.iter().all(|copy| copy.end < from || until < copy.start)
     };
+    let free: Vec<_> = minutes.iter().filter(is_free).collect();
 
-    let last: Vec<_> = minutes.iter().rev().filter(is_free).take(AVERAGED_MINUTES).collect();
-    let sum = last.iter().fold(0, |sum: u64, minute| sum.saturating_add(minute.bytes_per_second));
-    let is_enough = sum / AVERAGED_MINUTES as u64 >= HOST_SENT_BYTES_PER_SECOND;
-    (is_enough || last.len() == AVERAGED_MINUTES).then_some(is_enough)
+    let mut minutes_left: u32 = 0;
+    let mut in_a_row = 0;
+    let mut busy_until: Option<Timestamp> = None;
+    for minute in &free {
+        if minute.bytes_per_second < HOST_BUSY_BYTES_PER_SECOND {
+            minutes_left = minutes_left.saturating_sub(1);
+            continue;
+        }
+
+        let from = minute.until - MINUTE;
+        let goes_on = busy_until == Some(from);
+        let returns = !goes_on && busy_until.is_some_and(|at| from <= at + BURST_RETURNS_WITHIN);
+        in_a_row = if goes_on { in_a_row + 1 } else { 1 };
+        if minutes_left > 0 || in_a_row >= MINUTES_IN_A_ROW || returns {
+            minutes_left = QUIET_MINUTES;
+        }
+        busy_until = Some(minute.until);
+    }
+
+    if minutes_left > 0 {
+        return Some(Verdict::InUse { minutes_left });
+    }
+    (free.len() >= FEWEST_MINUTES).then_some(Verdict::Idle)
 }
 
 /// When PVE has backed up, restored, migrated or replicated guests. The tasks of other hosts count
@@ -173,31 +258,38 @@ mod tests {
     }
 
     /// One character for each minute: quiet, a film, or 100 MB/s.
-    fn minutes(text: &str) -> Vec<SentMinute> {
+    fn minutes(text: &str) -> Vec<TrafficMinute> {
         let sent = |(sign, number)| {
             let bytes_per_second = match sign {
                 '.' => 20_000,
                 'f' => 500_000,
                 _ => 100_000_000,
             };
-            SentMinute { until: minute(number), bytes_per_second }
+            TrafficMinute { until: minute(number), bytes_per_second }
         };
         text.chars().zip(1..).map(sent).collect()
     }
 
     #[test]
-    fn the_last_ten_minutes_without_a_copy_count() {
+    fn traffic_is_use_when_it_lasts_or_returns_outside_a_copy() {
+        let in_use = |minutes_left| Some(Verdict::InUse { minutes_left });
+        let idle = Some(Verdict::Idle);
         for (what, text, copy, expected) in [
-            ("a film", "......ffffff", None, Some(true)),
-            ("its last minutes", "ffffff.......", None, Some(false)),
-            ("a backup", "............#####..", Some(12..17), Some(false)),
-            ("a film during a backup", "ffffff############", Some(6..18), Some(true)),
+            ("a film that has just begun", ".........fff", None, in_use(20)),
+            ("a short copy every quarter of an hour", "##.............##", None, idle),
+            ("a player", "......f....f..", None, in_use(18)),
+            ("bursts that are further apart", "...f......f", None, idle),
+            ("a pause", "fff...................", None, in_use(1)),
+            ("its end", "fff...................f", None, in_use(20)),
+            ("the end of the film", "fff....................", None, idle),
+            ("a backup", "............#####..", Some(12..17), idle),
+            ("a film during a backup", "ffffff############", Some(6..18), in_use(20)),
             ("nothing but a backup", "############", Some(0..12), None),
         ] {
             let copy = copy.map(|copy: Range<u64>| minute(copy.start)..minute(copy.end));
-            assert_eq!(is_use(&minutes(text), None, copy.as_slice()), expected, "{what}");
+            assert_eq!(judge(&minutes(text), None, copy.as_slice()), expected, "{what}");
         }
-        assert_eq!(is_use(&minutes("ffffffff.."), Some(minute(9)), &[]), None, "before the boot");
+        assert_eq!(judge(&minutes("ffffffff.."), Some(minute(9)), &[]), None, "before the boot");
     }
 
     #[test]
@@ -214,6 +306,6 @@ mod tests {
         };
 
         let sent = minutes("#....#....#....#....#..");
-        assert_eq!(is_use(&sent, None, &runs_of(&job, minute(23))), Some(false));
+        assert_eq!(judge(&sent, None, &runs_of(&job, minute(23))), Some(Verdict::Idle));
     }
 }

@@ -11,15 +11,15 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{
-    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadFigures, LoadGap, LoadRecord, LoadSample,
-    LoadStretch, Observation, Question, Vmid,
+    Answer, Cpu, GuestActivity, GuestKind, HostName, IdleWatch, LoadFigures, LoadGap, LoadRecord,
+    LoadSample, LoadStretch, Observation, PeakWatch, Question, Vmid,
 };
 use spot_policy::{Condition, GuestRule, Idle, InUse, Policy, UseSettings};
 
-use super::idle_watch;
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, UseState};
 use super::settings::{idle_rule, plain_thresholds, quiet_for, thresholds, use_settings};
 use super::thresholds::Thresholds;
+use super::{idle_watch, peaks};
 use crate::facts::{Facts, Guest, GuestPhase};
 use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, StopCause};
 
@@ -194,11 +194,8 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
             Some(record) => *record,
             None => guest_record_from_journal(facts.ledger, guest, facts.now),
         };
-        let record = next_guest_record(facts, guest, previous);
-
         let watch = before.idle.get(&guest.vmid).cloned();
-        let is_resting = is_resting(facts, guest);
-        let watch = idle_watch::observe(facts, guest, watch, record.figures, is_resting);
+        let (record, watch) = next_guest_record(facts, guest, previous, watch);
         activity.idle.extend(watch.map(|watch| (guest.vmid, watch)));
 
         // Most guests never have load, and there may be thousands of them.
@@ -227,27 +224,42 @@ fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Guest
     }
 }
 
-/// The record of a guest after this observation.
-fn next_guest_record(facts: &Facts<'_>, guest: Guest<'_>, previous: LoadRecord) -> LoadRecord {
+/// The record of a guest after this observation, and the watch of its idle load.
+fn next_guest_record(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    previous: LoadRecord,
+    watch: Option<IdleWatch>,
+) -> (LoadRecord, Option<IdleWatch>) {
     let previous = ended_with_host(facts, guest, &previous).unwrap_or(previous);
     let figures = guest_figures(facts, guest, &previous);
     let sample = guest_sample(facts, guest, figures);
-    let is_usual_peak =
-        || figures.is_some_and(|figures| idle_watch::is_usual_peak(facts, guest, figures));
-    let record = if sample == LoadSample::Load && is_starting(facts, guest) {
-        load::after_load_at_start(previous, facts.now)
-    } else if sample == LoadSample::Load && is_usual_peak() {
-        load::after_usual_peak(previous, facts.now)
-    } else {
-        load::after_sample(previous, sample, facts.now)
+
+    let (is_starting, is_resting) = (is_starting(facts, guest), is_resting(facts, guest));
+    let own_figures = figures.filter(|_| !is_starting && !is_resting);
+    let mut watch = idle_watch::observe(facts, guest, watch, own_figures, is_resting);
+    if let Some(IdleWatch { peaks, .. }) = &mut watch {
+        if is_resting {
+            *peaks = PeakWatch { reading: peaks.reading, ..PeakWatch::default() };
+        }
+        let backup = guest.locked_by_backup().then_some(facts.now);
+        peaks.hidden_until = peaks.hidden_until.max(backup).max(measured_from(guest.record));
+    }
+
+    let record = match &mut watch {
+        _ if sample == LoadSample::Load && is_starting => {
+            load::after_load_at_start(previous, facts.now)
+        }
+        Some(watch) => peaks::after_sample(facts, guest, watch, previous, (sample, figures)),
+        None => load::after_sample(previous, sample, facts.now),
     };
 
     let record = LoadRecord {
-        figures: figures.filter(|_| !is_starting(facts, guest) && !is_resting(facts, guest)),
+        figures: own_figures,
         last_load: if record.sample == LoadSample::Load { figures } else { record.last_load },
         ..record
     };
-    with_gap(facts, guest, record)
+    (with_gap(facts, guest, record), watch)
 }
 
 /// The record of a guest that was out of reach, once it is known to have stopped with its host. Its

@@ -2,7 +2,7 @@
 //!
 //! Real load is not flat: a player fetches a film in bursts, and an idle guest has a spike whenever
 //! its cron jobs run. So load is use when it lasts for more than two minutes or returns within
-//! five. A peak that the guest has around the clock is use only when it lasts. A signal counts at
+//! five. A peak that is part of the guest's idle load is use only when it lasts. A signal counts at
 //! once.
 //!
 //! **Does not know:** whose load it is, or what waits for its end.
@@ -65,8 +65,8 @@ pub fn after_load_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
     LoadRecord { sample: LoadSample::Load, stretch, ..after_sample(before, LoadSample::Quiet, now) }
 }
 
-/// The record after an observation of load that is no higher than the guest's usual peaks. Unless it
-/// lasts, it leaves no trace, so it does not make a use of the next spike either.
+/// The record after an observation of a peak that is taken for idle load. Unless it lasts, it leaves
+/// no trace, so it does not make a use of the next spike either.
 pub fn after_usual_peak(before: LoadRecord, now: Timestamp) -> LoadRecord {
     let since = before.peak_since.unwrap_or(now);
     if before.stretch.is_some_and(|stretch| stretch.until.is_none()) {
@@ -76,6 +76,17 @@ pub fn after_usual_peak(before: LoadRecord, now: Timestamp) -> LoadRecord {
         after_sample(LoadRecord { stretch, ..before }, LoadSample::Load, now)
     } else {
         LoadRecord { peak_since: Some(since), ..after_sample(before, LoadSample::Quiet, now) }
+    }
+}
+
+/// The record with the load of `peaks`, which were wrongly taken for idle load.
+pub fn with_peaks(record: LoadRecord, peaks: &LoadRecord) -> LoadRecord {
+    let latest = |stretch: &LoadStretch| stretch.until.unwrap_or(Timestamp::MAX);
+    LoadRecord {
+        stretch: peaks.stretch.into_iter().chain(record.stretch).max_by_key(latest),
+        last_use: record.last_use.max(peaks.last_use),
+        last_load: peaks.last_load.or(record.last_load),
+        ..record
     }
 }
 

@@ -1,172 +1,219 @@
-//! The height of the short peaks of CPU usage that count as use in every hour, like those of a cron
-//! job. PVE's history averages them away, so they are taken from the service's own polls.
+//! Whether the short peaks of a guest's CPU usage are part of its idle load. A cron job and a chat
+//! with a language model have the same peaks. But the job is part of the guest's idle level, while
+//! the chat raises its average above that level.
 //!
-//! **Does not know:** whose load it is, or what follows from its peaks.
+//! The average comes from the minutes in PVE's history, because polls miss most of a short peak.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{CpuLoad, PeakHour, PeakWatch};
+use spot_model::{
+    Answer, CpuMinutes, HistoryStep, IdleWatch, LoadFigures, LoadRecord, LoadSample,
+    MinutesReading, PeakWatch, Question,
+};
 
-use super::load::{BURST_RETURNS_WITHIN, LONGEST_SPIKE};
+use super::idle_level::WHOLE_DAY;
+use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, UseState};
+use super::settings::{KnownIdleLoad, cores, quiet_for, thresholds, use_settings};
+use super::thresholds::{JUST_ABOVE_IDLE, Sign};
+use crate::facts::{Facts, Guest};
 
-const HOUR: Duration = Duration::from_hours(1);
-const HOURS_OF_A_DAY: usize = 24;
-/// Peaks still recur hourly if they are missing in one of this many hours, because a poll can miss
-/// them.
-pub const MISSING_ONE_IN: usize = 10;
+const AVERAGED_MINUTES: u32 = 20;
+const MINUTE: Duration = Duration::from_mins(1);
+/// An average that exceeds the idle level by this share of the processors shows a use.
+const USE_ADDS: f64 = 0.02;
+/// While a guest has peaks, its minutes are read this often.
+const READ_EVERY: Duration = Duration::from_mins(10);
+/// A reading counts until the next one has arrived.
+const READING_COUNTS_FOR: Duration = Duration::from_mins(15);
+/// No sleep relies on an older reading.
+const FRESH_FOR: Duration = Duration::from_mins(2);
+/// The newest minutes may still be missing in the history, so many of them.
+const HISTORY_LAGS_BY_MINUTES: u32 = 2;
 
-/// What one observation shows of a guest.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum PeakSample {
-    Stopped,
-    Quiet,
-    /// It has load by this percentage of its processors, and by nothing else.
-    Cpu(f64),
-    /// It has other load, or its load is unknown.
-    Other,
+/// The record of a guest after a `sample` of it, in which `figures` were measured.
+pub(super) fn after_sample(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    watch: &mut IdleWatch,
+    mut record: LoadRecord,
+    (sample, figures): (LoadSample, Option<LoadFigures>),
+) -> LoadRecord {
+    let now = facts.now;
+    let has_new_reading = add_reading(facts, guest, &mut watch.peaks);
+    let is_peak = sample == LoadSample::Load
+        && figures.is_some_and(|figures| is_cpu_alone(facts, guest, figures));
+    let is_idle = (is_peak || has_new_reading) && are_idle(facts, guest, watch);
+    let peaks = &mut watch.peaks;
+
+    // A use may have begun since the last reading, and must not be cut between two of its bursts.
+    if has_new_reading && !is_idle {
+        record = load::with_peaks(record, &std::mem::take(&mut peaks.passed_over));
+    }
+
+    if is_peak && is_idle {
+        record = load::after_usual_peak(record, now);
+        let passed_over = load::after_sample(peaks.passed_over, LoadSample::Load, now);
+        peaks.passed_over = LoadRecord { last_load: figures, ..passed_over };
+    } else {
+        record = load::after_sample(record, sample, now);
+        peaks.passed_over = load::after_sample(peaks.passed_over, LoadSample::Quiet, now);
+    }
+
+    if is_peak {
+        peaks.last = (!is_lasting(&record, now)).then_some(now);
+    }
+    record
 }
 
-/// Adds one observation.
-pub fn note(watch: &mut PeakWatch, sample: PeakSample, now: Timestamp) {
-    let shown = match sample {
-        PeakSample::Stopped => {
-            *watch = PeakWatch { hours: std::mem::take(&mut watch.hours), ..PeakWatch::default() };
-            return;
-        }
-        PeakSample::Quiet => end_load(watch, now),
-        PeakSample::Cpu(percent) => add_load(watch, PeakHour::Peaks(whole_percent(percent)), now),
-        PeakSample::Other => add_load(watch, PeakHour::Hidden, now),
+/// Whether only the processors have load, and the guest's rule leaves their threshold to `spot`.
+fn is_cpu_alone(facts: &Facts<'_>, guest: Guest<'_>, figures: LoadFigures) -> bool {
+    use_settings(guest).is_some_and(|settings| !Sign::Cpu.is_set_by(settings))
+        && thresholds(facts, guest).is_cpu_alone(&figures.load())
+}
+
+/// Whether the present load has lasted too long for a peak.
+fn is_lasting(record: &LoadRecord, now: Timestamp) -> bool {
+    record.stretch.is_some_and(|load| load.until.is_none() && now > load.since + LONGEST_SPIKE)
+}
+
+/// Whether the last load of a guest was a short peak that no longer counts.
+pub(super) fn was_last_load_idle(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> bool {
+    let last_load = facts.seen.activity.guests.get(&guest.vmid).and_then(|record| record.last_load);
+    watch.peaks.last.is_some()
+        && last_load.is_some_and(|figures| is_cpu_alone(facts, guest, figures))
+        && are_idle(facts, guest, watch)
+}
+
+/// Whether a recent reading shows an average that is close to the idle level.
+fn are_idle(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> bool {
+    let (Some(level), Some(reading)) = (level(facts, guest, watch), watch.peaks.reading) else {
+        return false;
     };
-
-    let (began, hour) = watch.hour.get_or_insert((now, PeakHour::Quiet));
-    *hour = shown.max(*hour);
-    if now < *began + HOUR {
-        return;
-    }
-
-    watch.hours.push_back(*hour);
-    watch.hour = Some((now, PeakHour::Quiet));
-    watch.unbroken_hours += 1;
-    if watch.hours.len() > HOURS_OF_A_DAY {
-        watch.hours.pop_front();
-    }
+    facts.now < reading.asked + READING_COUNTS_FOR
+        && reading.cpu.is_some_and(|minutes| is_close_to(level, minutes))
 }
 
-/// A peak as its height is remembered and compared.
-pub fn whole_percent(percent: f64) -> u32 {
-    percent.round() as u32
+/// The minutes that are left out count as idle ones.
+fn is_close_to(level: f64, minutes: CpuMinutes) -> bool {
+    let excess = (minutes.sum - level * f64::from(minutes.count)) / f64::from(AVERAGED_MINUTES);
+    excess < USE_ADDS.min(level * JUST_ABOVE_IDLE - level)
 }
 
-/// Notes load of this `kind`. What it is shows only at its end, unless it is no peak any more.
-fn add_load(watch: &mut PeakWatch, kind: PeakHour, now: Timestamp) -> PeakHour {
-    let load = watch.load.get_or_insert(CpuLoad { since: now, counts_as: kind });
-    let is_peak = kind != PeakHour::Hidden
-        && load.counts_as != PeakHour::Hidden
-        && now <= load.since + LONGEST_SPIKE;
+/// The unrounded share of its processors that a guest uses while it is idle. The level in its history
+/// counts after a day in all, so that a guest that sleeps every night gets one too. But it must be
+/// below the guest's threshold, which only a week or `spot learn` raises.
+fn level(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> Option<f64> {
+    let by_history = watch.history.filter(|history| {
+        history.ran_for >= WHOLE_DAY
+            && Sign::Cpu.value(&history.level) < Sign::Cpu.limit(cores(guest))
+            && !thresholds(facts, guest).is_reached(Sign::Cpu, &history.level)
+    });
+    let confirmed = KnownIdleLoad::of(&facts.ledger.uses, guest.vmid).confirmed;
 
-    load.counts_as = if is_peak { kind.max(load.counts_as) } else { PeakHour::Hidden };
-    if is_peak { PeakHour::Quiet } else { PeakHour::Hidden }
+    let levels = by_history.map(|history| history.level).into_iter().chain(confirmed);
+    levels.map(|level| level.cpu).reduce(f64::max)
 }
 
-/// A peak counts only if it follows other load closely, because one alone is no use.
-fn end_load(watch: &mut PeakWatch, now: Timestamp) -> PeakHour {
-    let Some(load) = watch.load.take() else { return PeakHour::Quiet };
-
-    let earlier = watch.load_ended.replace(now);
-    let is_use = earlier.is_some_and(|ended| load.since <= ended + BURST_RETURNS_WITHIN);
-    if is_use { load.counts_as } else { PeakHour::Quiet }
-}
-
-/// The percentage that peaks have reached in every hour so far, if they have. It is that of the
-/// quieter hours, because the higher peaks of the others may be a use.
-pub fn hourly_height(watch: &PeakWatch) -> Option<u32> {
-    let mut heights = Vec::new();
-    let mut quiet = 0;
-    for hour in &watch.hours {
-        match hour {
-            PeakHour::Peaks(percent) => heights.push(*percent),
-            PeakHour::Quiet => quiet += 1,
-            PeakHour::Hidden => {}
-        }
+/// Evaluates the minutes of a guest once, when they have arrived, and returns whether they have.
+fn add_reading(facts: &Facts<'_>, guest: Guest<'_>, peaks: &mut PeakWatch) -> bool {
+    let Some(read) = facts.seen.answers.get(&Question::GuestMinutes(guest.vmid)) else {
+        return false;
+    };
+    let asked = read.asked.civil;
+    if peaks.reading.is_some_and(|known| known.asked == asked) {
+        return false;
     }
 
-    let hours = watch.hours.len();
-    let recur = quiet <= hours / MISSING_ONE_IN && 2 * heights.len() >= hours;
-    heights.sort_unstable();
-    heights.get(heights.len() / 4).copied().filter(|_| recur)
+    let cpu = if let Ok(Answer::GuestHistory(history)) = &read.answer {
+        last_minutes(&history.steps, peaks.hidden_until, asked)
+    } else {
+        None
+    };
+    peaks.reading = Some(MinutesReading { asked, cpu });
+    true
 }
 
-/// The height to remember from now on, if it was `known` so far. It rises only after a whole day
-/// without a break, and is forgotten when the guest has run for 24 hours in all without a peak.
-pub fn to_remember(watch: &PeakWatch, known: Option<u32>) -> Option<u32> {
-    if watch.hours.len() < HOURS_OF_A_DAY {
-        return known;
-    }
+/// The last minutes before `now`, without those in which a start or a backup has loaded the guest.
+/// `None` if the history lacks most of them.
+fn last_minutes(
+    steps: &[HistoryStep],
+    hidden_until: Option<Timestamp>,
+    now: Timestamp,
+) -> Option<CpuMinutes> {
+    let earliest = now - MINUTE * (AVERAGED_MINUTES + HISTORY_LAGS_BY_MINUTES);
+    let from = hidden_until.map_or(earliest, |until| until.clamp(earliest, now));
 
-    if watch.hours.iter().all(|hour| *hour == PeakHour::Quiet) {
-        return None;
-    }
-    let after_whole_day = hourly_height(watch).filter(|_| watch.unbroken_hours >= HOURS_OF_A_DAY);
-    after_whole_day.max(known)
+    let loads =
+        steps.iter().rev().filter(|step| from <= step.from).filter_map(HistoryStep::average);
+    let shares: Vec<f64> = loads.take(AVERAGED_MINUTES as usize).map(|load| load.cpu).collect();
+    let count = shares.len() as u32;
+
+    let is_enough = from + MINUTE * (2 * count + HISTORY_LAGS_BY_MINUTES) >= now;
+    is_enough.then(|| CpuMinutes { count, sum: shares.iter().sum() })
+}
+
+fn was_read_within(facts: &Facts<'_>, peaks: &PeakWatch, time: Duration) -> bool {
+    peaks.reading.is_some_and(|reading| facts.now < reading.asked + time)
+}
+
+/// Whether the minutes of a guest are due: it has short peaks, and a level to compare them with.
+pub(super) fn is_reading_due(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> bool {
+    watch.peaks.last.is_some_and(|at| facts.now <= at + BURST_RETURNS_WITHIN)
+        && !was_read_within(facts, &watch.peaks, READ_EVERY)
+        && level(facts, guest, watch).is_some()
+}
+
+/// Whether the minutes of a guest must be read again before it is interrupted, because it is idle
+/// only as long as its peaks do not count.
+pub(crate) fn needs_fresh_reading(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let Some(IdleWatch { peaks, .. }) = facts.seen.activity.idle.get(&guest.vmid) else {
+        return false;
+    };
+    load::state(&peaks.passed_over, quiet_for(facts, guest), facts.now) != UseState::Unused
+        && !was_read_within(facts, peaks, FRESH_FOR)
 }
 
 #[cfg(test)]
 mod tests {
+    use spot_model::{GuestLoad, StepState};
+
     use super::*;
 
-    type Minutes = fn(u64) -> PeakSample;
-
-    fn remembered(hours: u64, known: Option<u32>, sample_at: Minutes) -> Option<u32> {
-        let mut watch = PeakWatch::default();
-        for minute in 0..=hours * 60 {
-            note(
-                &mut watch,
-                sample_at(minute),
-                Timestamp::UNIX_EPOCH + Duration::from_mins(minute),
-            );
-        }
-        to_remember(&watch, known)
+    fn minute(number: u32) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_hours(1) + MINUTE * number
     }
 
-    /// `load` for the first `lasts` of `every` minutes.
-    fn job(minute: u64, (lasts, every): (u64, u64), load: PeakSample) -> PeakSample {
-        if minute % every < lasts { load } else { PeakSample::Quiet }
-    }
+    /// Whether the first hour has ended with so many minutes at each percentage of CPU, and its
+    /// average is close to a level of so many percent.
+    fn is_idle(level: f64, parts: &[(usize, f64)], hidden_until: Option<u32>) -> Option<bool> {
+        let percents = parts.iter().flat_map(|&(count, cpu)| std::iter::repeat_n(cpu, count));
+        let step = |(percent, number): (f64, u32)| {
+            let average = GuestLoad { cpu: percent / 100.0, ..GuestLoad::default() };
+            let state = StepState::Running { average, peak: average, memory_bytes: None };
+            HistoryStep { from: minute(number), until: minute(number + 1), state }
+        };
+        let mut steps: Vec<_> = percents.rev().zip((0..60).rev()).map(step).collect();
+        steps.reverse();
 
-    fn cron(minute: u64) -> PeakSample {
-        job(minute, (1, 5), PeakSample::Cpu(35.0))
+        let minutes = last_minutes(&steps, hidden_until.map(minute), minute(60))?;
+        Some(is_close_to(level / 100.0, minutes))
     }
 
     #[test]
-    fn only_short_peaks_of_cpu_in_every_hour_of_a_day_are_remembered() {
-        use PeakSample::{Cpu, Other, Quiet, Stopped};
-        let cases: [(&str, Minutes, _); 8] = [
-            ("a cron job", cron, Some(35)),
-            ("beside a film", |at| if at < 180 { Other } else { cron(at) }, Some(35)),
-            (
-                "beside a chat",
-                |at| if at < 240 { job(at, (1, 3), Cpu(80.0)) } else { cron(at) },
-                Some(35),
-            ),
-            ("with a break", |at| if at == 600 { Stopped } else { cron(at) }, None),
-            ("not at night", |at| if at < 360 { Quiet } else { cron(at) }, None),
-            ("too rare to be use", |at| job(at, (1, 15), Cpu(35.0)), None),
-            ("too long", |at| job(at, (4, 6), Cpu(35.0)), None),
-            ("a player", |at| job(at, (1, 4), Other), None),
-        ];
-
-        for (what, sample_at, expected) in cases {
-            assert_eq!(remembered(24, None, sample_at), expected, "{what}");
+    fn peaks_are_idle_load_while_the_average_stays_close_to_the_level() {
+        let cron = [(1, 36.0), (4, 1.0)].repeat(12);
+        for (what, level, minutes, hidden_until, expected) in [
+            ("a cron job", 8.0, cron.clone(), None, Some(true)),
+            ("that is new", 1.0, cron.clone(), None, Some(false)),
+            ("two points above a high level", 5.9, cron, None, Some(false)),
+            ("half as much again as a low one", 0.4, vec![(60, 0.7)], None, Some(false)),
+            ("a job that has ended", 1.0, vec![(40, 90.0), (20, 1.0)], None, Some(true)),
+            ("the load of a backup", 1.0, vec![(55, 90.0), (5, 1.0)], Some(55), Some(true)),
+            ("a guest that has just started", 1.0, vec![], Some(59), Some(true)),
+            ("a history with gaps", 1.0, vec![(5, 1.0)], None, None),
+        ] {
+            assert_eq!(is_idle(level, &minutes, hidden_until), expected, "{what}");
         }
-        assert_eq!(remembered(23, None, cron), None);
-    }
-
-    #[test]
-    fn peaks_are_forgotten_when_they_stay_away() {
-        let evenings =
-            |minute| if minute % 1440 <= 360 { PeakSample::Quiet } else { PeakSample::Stopped };
-        assert_eq!(remembered(3 * 24, Some(35), evenings), Some(35));
-        assert_eq!(remembered(4 * 24, Some(35), evenings), None);
     }
 }

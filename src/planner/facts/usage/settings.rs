@@ -1,13 +1,13 @@
-//! What counts as use for one guest, by its rule, its host and its idle level.
+//! What counts as use for one guest, by its rule, its host and its idle load.
 
 use std::time::Duration;
 
-use spot_model::{GuestLoad, HostName, Tier};
+use spot_model::{GuestLoad, HostName, Tier, Vmid};
 use spot_policy::{GuestRule, Idle, UseSettings};
 
 use super::thresholds::Thresholds;
 use crate::facts::{Facts, Guest};
-use crate::ledger::IdleLevel;
+use crate::ledger::{IdleLevel, Uses};
 
 /// Unless the policy says otherwise, a use is over when there has been none for this long.
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
@@ -32,32 +32,53 @@ pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
     own.or_else(|| Some(idle_rule(facts, &guest.host)?.lasts)).unwrap_or(USUAL_QUIET_FOR)
 }
 
+/// What is known of the idle load of a guest.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct KnownIdleLoad {
+    /// The level from its history, or no load at all.
+    pub level: GuestLoad,
+    /// The load that `spot learn` has confirmed.
+    pub confirmed: Option<GuestLoad>,
+}
+
+impl KnownIdleLoad {
+    pub fn of(uses: &Uses, guest: Vmid) -> KnownIdleLoad {
+        KnownIdleLoad {
+            level: uses.idle_levels.get(&guest).map(IdleLevel::load).unwrap_or_default(),
+            confirmed: uses.confirmed.get(&guest).map(|confirmation| confirmation.level.load()),
+        }
+    }
+}
+
 /// The thresholds from which a guest has load. There are none if only its signal counts.
 pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
-    thresholds_at(facts, guest, cores(guest), level(facts, guest))
+    thresholds_at(facts, guest, cores(guest), KnownIdleLoad::of(&facts.ledger.uses, guest.vmid))
 }
 
-/// The thresholds that a guest would have without an idle level.
+/// The thresholds that a guest would have if nothing were known of its idle load.
 pub(super) fn plain_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Thresholds {
-    thresholds_at(facts, guest, cores(guest), GuestLoad::default())
+    thresholds_at(facts, guest, cores(guest), KnownIdleLoad::default())
 }
 
-/// The thresholds of a guest if it has so many processors and this idle `level`.
-pub(crate) fn thresholds_at(
+/// The thresholds of a guest if it has so many processors and this idle load. Of its level and a
+/// confirmed load the higher counts, so that neither takes the other back.
+pub fn thresholds_at(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     cores: u32,
-    level: GuestLoad,
+    known: KnownIdleLoad,
 ) -> Thresholds {
     let Some(settings) = use_settings(guest) else { return Thresholds::default() };
-    Thresholds::of(settings, idle_rule(facts, &guest.host), cores, level)
+    let idle = idle_rule(facts, &guest.host);
+
+    let by_level = Thresholds::of(settings, idle, cores, known.level);
+    match known.confirmed {
+        Some(load) => by_level.at_least(Thresholds::confirmed(settings, idle, cores, load)),
+        None => by_level,
+    }
 }
 
-fn cores(guest: Guest<'_>) -> u32 {
+/// The number of processors of a running guest.
+pub fn cores(guest: Guest<'_>) -> u32 {
     guest.cpu.map_or(1, |cpu| cpu.cores)
-}
-
-/// The remembered idle level of a guest, or no load at all.
-fn level(facts: &Facts<'_>, guest: Guest<'_>) -> GuestLoad {
-    facts.ledger.uses.idle_levels.get(&guest.vmid).map(IdleLevel::load).unwrap_or_default()
 }

@@ -1,24 +1,27 @@
-//! From which load a guest is busy: by its rule, or else by the defaults, which its idle level may
-//! raise.
+//! From which load a guest is busy: by its rule, or else by the defaults, which its idle level or
+//! `spot learn` may raise.
 //!
 //! **Does not know:** whose load it is, or for how long that must last.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 use spot_model::GuestLoad;
+use spot_model::history::rate_in_words;
 use spot_policy::{BytesPerSecond, Idle, UseSettings};
 
 /// Unless the policy says otherwise, a guest has load from this share of its processors.
 const USUAL_PERCENT: u32 = 10;
 /// In a guest with many processors, this share of a single one is load. A job on a graphics card
-/// takes no more. No idle level raises the default above it.
+/// takes no more. So it is also the limit of an idle level.
 const ONE_CORE_PERCENT: f64 = 90.0;
 /// A guest also has load from this much traffic over its network cards and disks. An idle one only
-/// writes its logs. No idle level raises a default above it.
+/// writes its logs. It is also the limit of an idle level, for all traffic and for what is received.
 pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
 /// A guest also has load while it sends this much over the network. Music takes about 40 kB/s.
 const SENT_BYTES_PER_SECOND: u64 = 30_000;
-/// A film takes 250 kB/s or more. So a guest has load while it receives this much, and no idle level
-/// raises the default for sending above it.
+/// A film takes 250 kB/s or more. So a guest has load while it receives this much, and it is the
+/// limit of an idle level for what is sent.
 const FILM_BYTES_PER_SECOND: u64 = 200_000;
 /// An idle load wavers, but stays below this multiple of its level.
 pub const JUST_ABOVE_IDLE: f64 = 1.5;
@@ -66,6 +69,34 @@ impl Sign {
         }
     }
 
+    /// Its default for a quiet guest with so many processors. `idle` is that of its host.
+    fn default_for(self, idle: Option<Idle>, cores: u32) -> f64 {
+        match (self, idle) {
+            (Sign::Cpu, Some(idle)) => f64::from(idle.below_percent),
+            (Sign::Cpu, None) => self.usual().min(self.limit(cores)),
+            (Sign::Traffic | Sign::Sent | Sign::Received, _) => self.usual(),
+        }
+    }
+
+    /// A steady load of this much or more is real work, unless the owner says otherwise.
+    pub fn limit(self, cores: u32) -> f64 {
+        match self {
+            Sign::Cpu => ONE_CORE_PERCENT / f64::from(cores.max(1)),
+            Sign::Traffic | Sign::Received => USUAL_BYTES_PER_SECOND as f64,
+            Sign::Sent => FILM_BYTES_PER_SECOND as f64,
+        }
+    }
+
+    /// Whether these settings replace its default, so that no idle level changes its threshold.
+    pub fn is_set_by(self, settings: &UseSettings) -> bool {
+        match self {
+            Sign::Cpu => settings.cpu_percent.is_some(),
+            Sign::Traffic => settings.traffic.is_some(),
+            Sign::Sent => settings.sent.is_some(),
+            Sign::Received => false,
+        }
+    }
+
     /// The key under `in_use` and the value that give this sign a `threshold`, or ignore it. What a
     /// guest receives can only be ignored, by naming the default for its traffic.
     pub fn written(self, threshold: Option<u64>) -> (&'static str, String) {
@@ -100,13 +131,10 @@ impl Sign {
     }
 }
 
-/// A `default` as an idle `level` raises it. A use that would reach the default on a quiet guest
-/// still reaches the result. A level at the `limit` or above is real work, and raises nothing.
-fn raised(default: f64, level: f64, limit: f64) -> f64 {
-    if level >= limit {
-        return default;
-    }
-    (level * JUST_ABOVE_IDLE).min(level + default).min(limit).max(default)
+/// A `default` with room for an idle `level` to waver. A use that would reach the default on a quiet
+/// guest still reaches the result.
+fn with_margin(default: f64, level: f64) -> f64 {
+    (level * JUST_ABOVE_IDLE).min(level + default).max(default)
 }
 
 /// The levels from which a guest has load. Reaching one of them is enough.
@@ -135,24 +163,60 @@ impl Thresholds {
         cores: u32,
         level: GuestLoad,
     ) -> Thresholds {
-        let one_core = ONE_CORE_PERCENT / f64::from(cores.max(1));
-        let usual_percent =
-            idle.map_or(Sign::Cpu.usual().min(one_core), |idle| f64::from(idle.below_percent));
-        let percent = raised(usual_percent, Sign::Cpu.value(&level), one_core);
+        Thresholds::with_defaults(settings, |sign| {
+            let (default, level) = (sign.default_for(idle, cores), sign.value(&level));
+            Some(if level < sign.limit(cores) { with_margin(default, level) } else { default })
+        })
+    }
 
-        let usual_rate =
-            |sign: Sign, limit: u64| raised(sign.usual(), sign.value(&level), limit as f64) as u64;
-        let rate =
-            |threshold, usual| settings.applied(threshold, |BytesPerSecond(rate)| rate, usual);
+    /// The same for a `level` that the owner has confirmed as idle load. It has no limit, and a
+    /// default that it reaches becomes what a rule for that load would have.
+    pub fn confirmed(
+        settings: &UseSettings,
+        idle: Option<Idle>,
+        cores: u32,
+        level: GuestLoad,
+    ) -> Thresholds {
+        Thresholds::with_defaults(settings, |sign| {
+            let (default, level) = (sign.default_for(idle, cores), sign.value(&level));
+            if sign == Sign::Received {
+                Some(default.max(level * JUST_ABOVE_IDLE))
+            } else if level < default {
+                Some(with_margin(default, level))
+            } else {
+                sign.threshold_for_rule(level).map(|threshold| threshold as f64)
+            }
+        })
+    }
+
+    /// The thresholds of `settings`, and otherwise the `default` of each sign, if it has one.
+    fn with_defaults(settings: &UseSettings, default: impl Fn(Sign) -> Option<f64>) -> Thresholds {
+        let default_rate = |sign| default(sign).map(|rate| rate as u64);
+        let rate = |threshold, sign| {
+            settings.applied(threshold, |BytesPerSecond(rate)| Some(rate), default_rate(sign))?
+        };
+        let percent = |percent| Some(f64::from(percent));
         let judges_traffic_itself =
             settings.traffic.is_some() || settings.sent.is_some() || settings.when.is_some();
 
         Thresholds {
-            cpu_percent: settings.applied(settings.cpu_percent, f64::from, percent),
-            bytes_per_second: rate(settings.traffic, USUAL_BYTES_PER_SECOND),
-            sent_per_second: rate(settings.sent, usual_rate(Sign::Sent, FILM_BYTES_PER_SECOND)),
-            received_per_second: (!judges_traffic_itself)
-                .then(|| usual_rate(Sign::Received, USUAL_BYTES_PER_SECOND)),
+            cpu_percent: settings
+                .applied(settings.cpu_percent, percent, default(Sign::Cpu))
+                .flatten(),
+            bytes_per_second: rate(settings.traffic, Sign::Traffic),
+            sent_per_second: rate(settings.sent, Sign::Sent),
+            received_per_second: default_rate(Sign::Received).filter(|_| !judges_traffic_itself),
+        }
+    }
+
+    /// The higher threshold of each sign. A sign counts only if it does in both.
+    pub fn at_least(self, other: Thresholds) -> Thresholds {
+        let higher = |own: Option<u64>, other: Option<u64>| Some(own?.max(other?));
+        Thresholds {
+            cpu_percent: self.cpu_percent.zip(other.cpu_percent).map(|(own, other)| own.max(other)),
+            bytes_per_second: higher(self.bytes_per_second, other.bytes_per_second),
+            sent_per_second: higher(self.sent_per_second, other.sent_per_second),
+            received_per_second: higher(self.received_per_second, other.received_per_second),
         }
     }
 
@@ -217,12 +281,39 @@ impl Thresholds {
     }
 }
 
+/// `12 % CPU, 1 MB/s of network and disk traffic or 60 kB/s sent`
+impl fmt::Display for Thresholds {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let words = |(sign, from)| match sign {
+            Sign::Cpu => format!("{from} % CPU"),
+            Sign::Traffic => format!("{} of network and disk traffic", rate_in_words(from)),
+            Sign::Sent => format!("{} sent", rate_in_words(from)),
+            Sign::Received => format!("{} received", rate_in_words(from)),
+        };
+
+        match &self.shown().map(words).collect::<Vec<_>>()[..] {
+            [] => f.write_str("no load at all"),
+            [only] => f.write_str(only),
+            [first @ .., last] => write!(f, "{} or {last}", first.join(", ")),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     /// The percent of CPU, and the kB/s in all, sent and received; 0 for a sign that does not count.
-    fn thresholds(in_use: &str, cores: u32, [cpu, sent, received]: [f64; 3]) -> [u64; 4] {
+    fn thresholds(in_use: &str, cores: u32, level: [f64; 3]) -> [u64; 4] {
+        thresholds_by(Thresholds::of, in_use, cores, level)
+    }
+
+    fn thresholds_by(
+        rule: fn(&UseSettings, Option<Idle>, u32, GuestLoad) -> Thresholds,
+        in_use: &str,
+        cores: u32,
+        [cpu, sent, received]: [f64; 3],
+    ) -> [u64; 4] {
         let policy = spot_policy::text::must_read(&format!(
             "hosts: {{ a: {{ tier: low }} }}\nguests: [{{ match: {{ any: true }}, in_use: {in_use} }}]"
         ));
@@ -233,8 +324,7 @@ mod tests {
             received_per_second: received * 1e3,
         };
 
-        let found =
-            Thresholds::of(policy.guest_rules()[0].use_settings().unwrap(), None, cores, level);
+        let found = rule(policy.guest_rules()[0].use_settings().unwrap(), None, cores, level);
         Sign::ALL.map(|sign| match found.shown().find(|(shown, _)| *shown == sign) {
             Some((Sign::Cpu, percent)) => percent,
             Some((_, rate)) => rate / 1_000,
@@ -262,20 +352,33 @@ mod tests {
     }
 
     #[test]
-    fn an_idle_level_raises_the_defaults_within_their_limits() {
+    fn an_idle_level_below_its_limit_raises_the_default() {
         for (what, cores, level, expected) in [
             ("a quiet guest", 4, [4.0, 5.0, 5.0], [10, 1_000, 30, 200]),
             ("by half", 4, [12.0, 40.0, 200.0], [18, 1_000, 60, 300]),
             ("by the default at most", 1, [40.0, 120.0, 500.0], [50, 1_000, 150, 700]),
-            ("up to the limits", 6, [12.0, 190.0, 900.0], [15, 1_000, 200, 1_000]),
+            ("just below the limits", 4, [20.0, 190.0, 0.0], [30, 1_000, 220, 200]),
+            ("also that of all traffic", 4, [1.0, 0.0, 900.0], [10, 1_350, 30, 1_100]),
             ("real work", 4, [25.0, 200.0, 2e3], [10, 1_000, 30, 200]),
-            ("many processors", 18, [4.0, 0.0, 0.0], [5, 1_000, 30, 200]),
+            ("many processors", 18, [4.0, 0.0, 0.0], [6, 1_000, 30, 200]),
         ] {
             assert_eq!(thresholds("wait", cores, level), expected, "{what}");
         }
 
         let stated = thresholds("{ cpu: 8%, sent: 20 kB/s }", 4, [12.0, 40.0, 0.0]);
         assert_eq!(stated, [8, 1_000, 20, 0]);
+    }
+
+    #[test]
+    fn a_confirmed_level_raises_the_defaults_without_a_limit() {
+        for (what, in_use, level, expected) in [
+            ("a monitoring agent", "wait", [8.0, 40.0, 5.0], [12, 1_000, 60, 200]),
+            ("a recorder", "wait", [30.0, 0.0, 2e3], [45, 3_000, 30, 3_000]),
+            ("full processors", "wait", [95.0, 0.0, 0.0], [0, 1_000, 30, 200]),
+            ("a threshold of the rule", "{ cpu: 20% }", [30.0, 400.0, 0.0], [20, 1_000, 600, 200]),
+        ] {
+            assert_eq!(thresholds_by(Thresholds::confirmed, in_use, 4, level), expected, "{what}");
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use spot_model::{HostName, Hours, Vmid};
 
-use crate::ledger::{IdleLevel, OnCause};
+use crate::ledger::{ConfirmedLevel, IdleLevel, OnCause};
 
 pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
     // Many blocks are whole sentences about the host.
@@ -36,7 +36,14 @@ pub(super) fn use_changed(
     }
 }
 
-pub(super) fn idle_level(guest: Vmid, level: &IdleLevel) -> String {
+pub(super) fn idle_level(guest: Vmid, level: &IdleLevel, ends_use: bool) -> String {
+    let load = level.load();
+    if ends_use {
+        return format!(
+            "guest {guest} has had the same load for about a week, so that no longer counts as \
+             use: {load}"
+        );
+    }
     format!(
         "at its quietest, guest {guest} uses {} % CPU, sends {} kB/s and receives {} kB/s",
         level.cpu_percent,
@@ -45,14 +52,12 @@ pub(super) fn idle_level(guest: Vmid, level: &IdleLevel) -> String {
     )
 }
 
-pub(super) fn idle_peaks(guest: Vmid, cpu_percent: Option<u32>) -> String {
-    match cpu_percent {
-        Some(percent) => format!(
-            "guest {guest} has short peaks of up to {percent} % CPU around the clock, which no \
-             longer count as use"
-        ),
-        None => format!("guest {guest} no longer has short peaks of CPU usage around the clock"),
-    }
+pub(super) fn idle_load_confirmed(guest: Vmid, level: &ConfirmedLevel, by: &str) -> String {
+    format!("{by} set the idle load of guest {guest} to {}", level.load())
+}
+
+pub(super) fn idle_load_forgotten(guest: Vmid, by: &str) -> String {
+    format!("{by} removed the idle load that was set for guest {guest}")
 }
 
 pub(super) fn sleep_postponed(

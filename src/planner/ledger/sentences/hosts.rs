@@ -89,10 +89,17 @@ pub(super) fn energy_used(used: &BTreeMap<HostName, EnergyUse>) -> String {
 
 pub(super) fn traffic_changed(host: &HostName, sends: bool) -> String {
     if sends {
-        format!("{host} is sending data that does not come from its guests")
+        format!("{host} has network traffic that does not belong to its guests")
     } else {
-        format!("spot no longer sees {host} send data of its own")
+        format!("spot no longer sees {host} send or receive data of its own")
     }
+}
+
+pub(super) fn traffic_unread(host: &HostName, why: &str) -> String {
+    format!(
+        "the power-off of {host} waits for up to 20 minutes, because spot cannot read its network \
+         traffic from PVE's history: {why}"
+    )
 }
 
 pub(super) fn logins_changed(host: &HostName, logged_in: bool) -> String {

@@ -10,6 +10,7 @@ pub(in crate::plan) mod answers;
 pub(in crate::plan) mod backups;
 pub(in crate::plan) mod ceph;
 pub(in crate::plan) mod ha;
+pub(in crate::plan) mod in_use;
 mod replication;
 pub(in crate::plan) mod served;
 pub(in crate::plan) mod tasks;
@@ -26,16 +27,15 @@ use spot_policy::{HostSettings, Inhibitor};
 use self::answers::{Subject, has_pending_hook, judge_answer, shows_absence};
 use self::backups::{no_backup, no_backup_soon};
 use self::ha::ha_allows_power_off;
+use self::in_use::{no_login, no_traffic, peaks_are_idle};
 use self::replication::no_replication;
 use self::served::served_verdicts;
 use self::tasks::{no_foreign_task, no_machine_task};
 use super::affinity::is_following_partner;
 use super::rules::locked;
-use crate::facts::hosts::logins::{self, LOGIN_COUNTS_FOR};
 use crate::facts::hosts::pools::suspension_warning;
-use crate::facts::hosts::traffic;
 use crate::facts::priority::outage;
-use crate::facts::{Blocker, Nuance, PlanResult, blocked};
+use crate::facts::{Blocker, PlanResult, blocked};
 use crate::plan::context::PlanContext;
 
 /// A host stays on for a scrub at most this long in one boot.
@@ -123,7 +123,14 @@ fn inhibitors_of(
 
     verdicts.extend(settings.busy_while.iter().map(|check| is_not_busy(ctx, host, check)));
     verdicts.extend(served_verdicts(ctx, host, settings, phase));
-    verdicts.into_iter().filter_map(Result::err).collect()
+    let mut blockers: Vec<_> = verdicts.into_iter().filter_map(Result::err).collect();
+
+    // This takes a fresh reading each time, so it is left until nothing else is known to block.
+    let is_free = blockers.iter().all(|blocker| blocker.blocked().is_none());
+    if is_free && is_sleep && !must_go_off(ctx, host) {
+        blockers.extend(peaks_are_idle(ctx, host).err());
+    }
+    blockers
 }
 
 /// Whether `spot down`, a test wake or an outage wants the host off. None of them waits for a scrub,
@@ -184,35 +191,6 @@ fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         }
     }
     Ok(())
-}
-
-/// Blocks while somebody is logged in to `host`, for a day at most.
-fn no_login(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let Some(since) = logins::since(ctx, host) else { return Ok(()) };
-    let until = since + LOGIN_COUNTS_FOR;
-    if !ctx.set_timer(until).is_running() {
-        return Ok(());
-    }
-
-    let block = blocked!("task_running/login", host, until = format!("{until:.0}"));
-    block.nuance(Nuance::Console).lasting()
-}
-
-/// Blocks while `host` sends data of its own, for as long as a login would. Its history is first
-/// read when the sleep is due, and not again once its drain has begun.
-fn no_traffic(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    if let Some(since) = traffic::since(ctx, host) {
-        let until = since + LOGIN_COUNTS_FOR;
-        let block = blocked!("task_running/traffic", host, until = format!("{until:.0}"));
-        let counts = ctx.set_timer(until).is_running();
-        return if counts { block.nuance(Nuance::Console).lasting() } else { Ok(()) };
-    }
-    if ctx.wanted(host) || traffic::is_after_drain(ctx, host) || !traffic::matters(ctx, host) {
-        return Ok(());
-    }
-
-    traffic::due_questions(ctx, host).into_iter().for_each(|question| ctx.ask(question));
-    if traffic::age_of_reading(ctx, host).is_some() { Ok(()) } else { Err(Blocker::AwaitingData) }
 }
 
 fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {

@@ -16,6 +16,7 @@ use crate::facts::usage::idle_watch;
 use crate::facts::windows::cheapest;
 use crate::facts::{Blocked, blocked};
 use crate::ledger::{CountQDevice, Presence, QDevice};
+use crate::plan::constraints::inhibit::in_use::read_traffic;
 use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
@@ -79,8 +80,8 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &Outlook) -> StageOutput {
     for guest in pci_mappings::unread(ctx) {
         ctx.ask_for_configuration(guest);
     }
-    for guest in idle_watch::unread(ctx).take(HISTORIES_PER_TURN) {
-        ctx.ask(Question::GuestHistory(guest));
+    for question in idle_watch::due_questions(ctx).take(HISTORIES_PER_TURN) {
+        ctx.ask(question);
     }
     for guest in knock::unread(ctx) {
         ctx.ask_for_configuration(guest);
@@ -222,7 +223,7 @@ fn read_unreliable_cards(ctx: &PlanContext<'_>) {
 }
 
 /// Only a new report shows that a login has ended. That is also looked for while the host is needed,
-/// so that the next login gets a day of its own. The same holds for what a host sends.
+/// so that the next login gets a day of its own. The same holds for the traffic of a host.
 fn read_logins_and_traffic(ctx: &PlanContext<'_>) {
     const READ_EVERY: Duration = Duration::from_mins(10);
 
@@ -231,7 +232,7 @@ fn read_logins_and_traffic(ctx: &PlanContext<'_>) {
             ctx.ask_every(ctx.seen.report_question(host), READ_EVERY);
         }
         if traffic::since(ctx, host).is_some() {
-            traffic::due_questions(ctx, host).into_iter().for_each(|question| ctx.ask(question));
+            read_traffic(ctx, host);
         }
     }
 }

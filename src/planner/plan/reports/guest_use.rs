@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
+use spot_model::history::rate_in_words;
 use spot_model::{LoadFigures, LoadSample, Vmid};
 
 use crate::facts::usage::activity::{load_record, use_state};
@@ -91,17 +92,6 @@ impl GuestUse {
         let evidence = list(cpu.into_iter().chain(traffic.or(sent).or(received)));
         (!evidence.is_empty()).then_some(evidence)
     }
-}
-
-/// A measured rate, rounded: `12 kB/s`, `2.4 MB/s`.
-pub fn rate_in_words(bytes_per_second: u64) -> String {
-    let kilobytes = bytes_per_second.saturating_add(500) / 1_000;
-    if kilobytes < 1_000 {
-        return format!("{kilobytes} kB/s");
-    }
-
-    let tenths = (kilobytes + 50) / 100;
-    format!("{} MB/s", tenths as f64 / 10.0)
 }
 
 /// The guests that are in use. The plan is made again when a use is over or reaches its limit.

@@ -1,21 +1,25 @@
-//! Names a guest whose idle load counts as use, prints the rule that would let its host sleep, and
-//! says where that rule goes and what it no longer notices.
+//! Names a guest whose idle load counts as use, and says what would let its host sleep: `spot learn`,
+//! or where that cannot help a rule, with its place and what it no longer notices.
 //!
 //! The idle load comes from PVE's history, or for the warning after a day from that day.
 
-use std::collections::BTreeMap;
+pub mod advice;
 
+use advice::{Advice, Noise, SignAdvice, SignThresholds};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::list;
+use spot_messages::{Text, list, text};
+use spot_model::history::rate_in_words;
 use spot_model::{Answer, GuestLoad, Question, Vmid};
 
-use super::guest_use::rate_in_words;
 use crate::facts::guests::own_rule::place_of_rule;
-use crate::facts::usage::settings::{thresholds, thresholds_at, use_settings};
+use crate::facts::usage::settings::{
+    KnownIdleLoad, cores, thresholds, thresholds_at, use_settings,
+};
 use crate::facts::usage::thresholds::{Sign, Thresholds, USUAL_BYTES_PER_SECOND};
-use crate::facts::usage::{idle_level, waits};
+use crate::facts::usage::{idle_level, idle_watch, waits};
 use crate::facts::{Facts, Guest};
+use crate::ledger::{IdleLevel, Uses};
 
 /// What music at 320 kbit/s takes.
 const MUSIC_BYTES_PER_SECOND: u64 = 40_000;
@@ -23,34 +27,12 @@ pub const UNLESS_REAL: &str = "if that is real work, nothing needs changing";
 /// A command reads the histories of no more guests than this.
 const HISTORIES_AT_MOST: usize = 100;
 
-/// The threshold of each sign that is checked.
-pub type SignThresholds = BTreeMap<Sign, u64>;
-pub type Advice = BTreeMap<Sign, SignAdvice>;
-
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SignAdvice {
-    /// The lowest steady value.
-    pub level: u64,
-    /// How the idle load reaches the present threshold, if it does.
-    pub noise: Option<Noise>,
-    /// The threshold for the new rule; `None` if no use could reach one.
-    pub threshold: Option<u64>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Noise {
-    /// It stays at this value, or wavers up to it.
-    Steady(u64),
-    Peaks(u64),
-}
-
 /// A guest that is never idle by its history.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NeverIdle {
     pub sentence: String,
-    /// It has the rule to paste.
-    pub remedy: String,
+    /// `spot learn`, or a rule to paste.
+    pub remedy: Text,
 }
 
 /// The guests whose load could keep their hosts on.
@@ -67,32 +49,46 @@ pub fn questions(facts: &Facts<'_>) -> Vec<Question> {
     candidates(facts).map(|guest| Question::GuestHistory(guest.vmid)).collect()
 }
 
-/// The guests that are never idle by the histories that a command has read.
-pub fn by_histories(facts: &Facts<'_>) -> Vec<(Vmid, NeverIdle)> {
+/// The guests that are never idle by the histories that a command has read, and by what the service
+/// has `journaled` of their idle load.
+pub fn by_histories(facts: &Facts<'_>, journaled: &Uses) -> Vec<(Vmid, NeverIdle)> {
     let judge = |guest: Guest<'_>| {
         let Answer::GuestHistory(history) =
             facts.seen.last_answer(&Question::GuestHistory(guest.vmid))?
         else {
             return None;
         };
+        let summary = idle_level::summary(&history.steps).filter(|week| week.has_whole_day)?;
 
-        let level = idle_level::counted(&history.steps)?;
-        let thresholds = thresholds_at(facts, guest, history.cores?, level);
-        Some((guest.vmid, at_level(facts, guest, thresholds, level)?))
+        let level =
+            idle_watch::next_level(journaled.idle_levels.get(&guest.vmid).copied(), summary);
+        let known = KnownIdleLoad {
+            level: level.as_ref().map(IdleLevel::load).unwrap_or_default(),
+            ..KnownIdleLoad::of(journaled, guest.vmid)
+        };
+        let cores = history.cores?;
+        let thresholds = thresholds_at(facts, guest, cores, known);
+        Some((guest.vmid, at_level(facts, guest, cores, thresholds, summary.level)?))
     };
     candidates(facts).filter_map(judge).collect()
 }
 
-/// Whether a guest is never idle by the level that the service has learned.
-pub fn by_journal(facts: &Facts<'_>, guest: Guest<'_>) -> Option<NeverIdle> {
-    let level = facts.ledger.uses.idle_levels.get(&guest.vmid)?.load();
-    at_level(facts, guest, thresholds(facts, guest), level)
+/// Whether a guest is never idle by the history that the service has last read, or else by its level
+/// in the journal.
+pub fn as_watched(facts: &Facts<'_>, guest: Guest<'_>) -> Option<NeverIdle> {
+    let history = facts.seen.activity.idle.get(&guest.vmid).and_then(|watch| watch.history);
+    let level = match history.filter(|week| week.has_whole_day) {
+        Some(week) => week.level,
+        None => facts.ledger.uses.idle_levels.get(&guest.vmid)?.load(),
+    };
+    at_level(facts, guest, cores(guest), thresholds(facts, guest), level)
         .filter(|_| may_keep_host_on(facts, guest))
 }
 
 fn at_level(
     facts: &Facts<'_>,
     guest: Guest<'_>,
+    cores: u32,
     thresholds: Thresholds,
     level: GuestLoad,
 ) -> Option<NeverIdle> {
@@ -100,22 +96,54 @@ fn at_level(
         return None;
     }
 
-    let advise = |(sign, present): (Sign, u64)| {
-        let value = sign.value(&level);
-        let noise =
-            thresholds.is_reached(sign, &level).then(|| Noise::Steady(value.round() as u64));
-        let threshold =
-            if noise.is_some() { sign.threshold_for_rule(value) } else { Some(present) };
-        (sign, SignAdvice { level: value.round() as u64, noise, threshold })
-    };
-    let advice = thresholds.shown().map(advise).collect();
-
     let (vmid, host) = (guest.vmid, &guest.host);
+    let advice = advice::for_steady_load(thresholds, &level);
     let load = idle_load(&thresholds.shown().collect(), &advice);
     Some(NeverIdle {
         sentence: format!("guest {vmid} is never idle, so it keeps {host} on. {load}"),
-        remedy: format!("{UNLESS_REAL}. Otherwise {}", step(facts, guest, &advice)),
+        remedy: remedy(facts, guest, cores, &advice),
     })
+}
+
+/// What to do about a guest with so many processors whose idle load needs this `advice`.
+pub fn remedy(facts: &Facts<'_>, guest: Guest<'_>, cores: u32, advice: &Advice) -> Text {
+    if let Some(why) = against_learning(guest, advice) {
+        let step = rule_step(facts, guest, advice);
+        return format!("{UNLESS_REAL}. `spot learn` cannot help, because {why}. Instead, {step}")
+            .into();
+    }
+
+    let is_within_limits = noisy(advice).all(|(sign, of)| (of.level as f64) < sign.limit(cores));
+    if is_within_limits {
+        text!(IDLE_LOAD, "learn/week", guest = guest.vmid)
+    } else {
+        text!(IDLE_LOAD, "learn", guest = guest.vmid)
+    }
+}
+
+/// Why the load would still count as use after `spot learn`, if it would.
+pub fn against_learning(guest: Guest<'_>, advice: &Advice) -> Option<&'static str> {
+    let settings = use_settings(guest)?;
+    if noisy(advice).any(|(sign, _)| sign.is_set_by(settings)) {
+        Some("the policy sets the threshold")
+    } else if noisy(advice).any(|(_, of_sign)| matches!(of_sign.noise, Some(Noise::Bursts(_)))) {
+        Some("the load comes in bursts")
+    } else {
+        None
+    }
+}
+
+/// The signs that the idle load reaches.
+fn noisy(advice: &Advice) -> impl Iterator<Item = (&Sign, &SignAdvice)> + Clone {
+    advice.iter().filter(|(_, of_sign)| of_sign.noise.is_some())
+}
+
+/// The sentence about a guest whose history cannot be read.
+pub fn unreadable(guest: Vmid, why: &str) -> String {
+    format!(
+        "spot cannot read the past load of guest {guest} ({why}). So its idle load may count as \
+         use, and its traffic counts as that of its host"
+    )
 }
 
 /// The sentence about each sign that the idle load reaches.
@@ -124,20 +152,23 @@ pub fn idle_load(thresholds: &SignThresholds, advice: &Advice) -> String {
         let (value, how) = match advice.get(sign)?.noise? {
             Noise::Steady(value) => (value, ""),
             Noise::Peaks(value) => (value, " in short peaks"),
+            Noise::Bursts(value) => (value, " in bursts"),
         };
         let (rate, from_rate) = (rate_in_words(value), rate_in_words(*from));
         Some(match sign {
             Sign::Cpu => format!("{value} % CPU{how} (busy from {from} %)"),
-            Sign::Traffic => format!("{rate} of network and disk traffic (busy from {from_rate})"),
-            Sign::Sent => format!("{rate} sent (busy from {from_rate})"),
-            Sign::Received => format!("{rate} received (busy from {from_rate})"),
+            Sign::Traffic => {
+                format!("{rate} of network and disk traffic{how} (busy from {from_rate})")
+            }
+            Sign::Sent => format!("{rate} sent{how} (busy from {from_rate})"),
+            Sign::Received => format!("{rate} received{how} (busy from {from_rate})"),
         })
     });
     format!("Even at its quietest it reaches {}", list(reached))
 }
 
-/// The step that gives `guest` the advised thresholds, and what follows from it.
-pub fn step(facts: &Facts<'_>, guest: Guest<'_>, advice: &Advice) -> String {
+/// The step that gives `guest` a rule with the advised thresholds, and what follows from it.
+pub fn rule_step(facts: &Facts<'_>, guest: Guest<'_>, advice: &Advice) -> String {
     let (place, written) = place_of_rule(facts, guest);
 
     let has_signal = use_settings(guest).is_some_and(|settings| settings.when.is_some());
@@ -159,7 +190,7 @@ pub fn step(facts: &Facts<'_>, guest: Guest<'_>, advice: &Advice) -> String {
 /// The signs that the idle load reaches. What a guest receives no longer counts once its rule has
 /// `traffic` or `sent`, so it needs a change of its own only if neither of those gets one.
 fn signs_to_change(advice: &Advice) -> impl Iterator<Item = (&Sign, &SignAdvice)> {
-    let noisy = advice.iter().filter(|(_, of_sign)| of_sign.noise.is_some());
+    let noisy = noisy(advice);
     let sets_rate = noisy.clone().any(|(sign, _)| matches!(sign, Sign::Traffic | Sign::Sent));
     noisy.filter(move |(sign, _)| **sign != Sign::Received || !sets_rate)
 }
@@ -189,7 +220,9 @@ fn unnoticed_use(sign: Sign, of_sign: &SignAdvice, advice: &Advice) -> String {
     match (sign, of_sign.threshold) {
         (Sign::Cpu, Some(percent)) => format!("a job below {percent} % CPU that transfers little"),
         (Sign::Cpu, None) => "a job that only computes".to_owned(),
-        (Sign::Traffic, _) => {
+        (Sign::Traffic, None) => "a download".to_owned(),
+        (Sign::Sent, None) => "a stream".to_owned(),
+        (Sign::Traffic, Some(_)) => {
             let rate = rate_in_words(margin(of_sign).unwrap_or_default());
             format!("a download or upload that adds less than {rate}")
         }
@@ -199,7 +232,7 @@ fn unnoticed_use(sign: Sign, of_sign: &SignAdvice, advice: &Advice) -> String {
                 rate_in_words(USUAL_BYTES_PER_SECOND)
             )
         }
-        (Sign::Sent, _) => {
+        (Sign::Sent, Some(_)) => {
             let margins =
                 advice.get(&Sign::Traffic).into_iter().chain([of_sign]).filter_map(margin);
             let least = margins.min().unwrap_or_default();

@@ -13,7 +13,7 @@ use spot_policy::{HostSettings, Inhibitor};
 use crate::facts::Guest;
 use crate::facts::leases::requests;
 use crate::facts::priority::outage;
-use crate::facts::usage::activity::{WATCHES_FOR, use_state};
+use crate::facts::usage::activity::{WATCHES_FOR, burst_watch, load_record, use_state};
 use crate::facts::usage::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::facts::usage::waits;
 use crate::ledger::{Lease, OnKind};
@@ -185,6 +185,8 @@ impl ForeseenStay {
             }
         } else if reason.source.properties().follows_measurement && reason.until.is_none() {
             ForeseenStay { latest_end: Timestamp::MAX, ..stay }
+        } else if let Some(until) = end_of_watch(ctx, host, reason) {
+            ForeseenStay { earliest_end: until, ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
             ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
         } else {
@@ -265,6 +267,18 @@ pub(in crate::plan) fn awaited_guests<'a>(
     ctx.running_on(host).filter(move |guest| {
         waits && use_state(ctx, *guest) != UseState::Unused && waits::delays_sleep(ctx, *guest)
     })
+}
+
+/// The end of `reason`, if that waits for a burst of load that the service may have missed. Such a
+/// wait lasts for its whole time, however quiet the guest is.
+fn end_of_watch(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<Timestamp> {
+    if reason.source != ReasonSource::Postponed || reason.used_guest.is_some() {
+        return None;
+    }
+
+    let watches =
+        ctx.running_on(host).filter_map(|guest| burst_watch(ctx, guest, load_record(ctx, guest)));
+    watches.map(|(until, _)| until).find(|until| reason.until == Some(*until))
 }
 
 /// How long upkeep may delay a sleep that is due `at` that time, if the host has never told what is

@@ -220,7 +220,10 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     };
 
     // What is blocked or planned now says nothing about a later time.
-    let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
+    let is_for_now = !matches!(
+        action,
+        Action::Book(..) | Action::CancelBooking(_) | Action::Learn(_) | Action::ForgetIdleLoad(_)
+    );
     let is_drain = matches!(action, Action::Host(HostAction::Drain, _));
     let is_undrain = matches!(action, Action::Host(HostAction::Undrain | HostAction::Release, host) if host.draining);
     let is_explained = |block: &BlockView| {

@@ -57,6 +57,8 @@ pub(super) enum Action {
     Start(GuestRef),
     ReleaseGuest(Vmid),
     StopGuest(Vmid),
+    Learn(Vmid),
+    ForgetIdleLoad(Vmid),
     Book(Wants, Box<HostView>),
     /// Has only the name, because the host may have been renamed or removed since it was booked.
     CancelBooking(HostName),
@@ -74,6 +76,8 @@ impl Action {
         Some(match verb {
             "release-guest" => Action::ReleaseGuest(vmid?),
             "stop-guest" => Action::StopGuest(vmid?),
+            "learn" => Action::Learn(vmid?),
+            "forget" => Action::ForgetIdleLoad(vmid?),
             "guest" => match vmid {
                 Some(vmid) => Action::Start(GuestRef::Number(vmid)),
                 None => Action::Start(GuestRef::Name(target.to_owned())),
@@ -104,6 +108,8 @@ impl Action {
             Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
             Action::ReleaseGuest(guest) => Command::ReleaseGuest { guest: *guest },
             Action::StopGuest(guest) => Command::StopGuest { guest: (*guest).into() },
+            Action::Learn(guest) => Command::Learn { guest: (*guest).into() },
+            Action::ForgetIdleLoad(guest) => Command::ForgetIdleLoad { guest: (*guest).into() },
             Action::Book(wants, host) => given.booking(ctx, *wants, &host.name),
             Action::CancelBooking(host) => given.cancellation(host),
         }
@@ -115,6 +121,8 @@ impl Action {
             Action::Start(_)
             | Action::ReleaseGuest(_)
             | Action::StopGuest(_)
+            | Action::Learn(_)
+            | Action::ForgetIdleLoad(_)
             | Action::CancelBooking(_) => None,
         }
     }
@@ -135,7 +143,11 @@ impl Action {
         match self {
             Action::Host(_, host) => host_path(&host.name),
             Action::Book(..) | Action::CancelBooking(_) => "/week".to_owned(),
-            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => "/".to_owned(),
+            Action::Start(_)
+            | Action::ReleaseGuest(_)
+            | Action::StopGuest(_)
+            | Action::Learn(_)
+            | Action::ForgetIdleLoad(_) => "/".to_owned(),
         }
     }
 
@@ -152,6 +164,8 @@ impl Action {
             Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
             Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
             Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),
+            Action::Learn(vmid) => format!("Treat the load of {} as idle", ctx.guest(*vmid)),
+            Action::ForgetIdleLoad(vmid) => format!("Forget the idle load of {}", ctx.guest(*vmid)),
             Action::ReleaseGuest(vmid) => format!("End your request for {}", ctx.guest(*vmid)),
             Action::Book(Wants::On, host) => format!("When should {} be on", host.name),
             Action::Book(Wants::Off, host) => format!("When should {} be off", host.name),

@@ -118,6 +118,25 @@ pub(super) async fn stop_guest(
     execute(&caller, Command::StopGuest { guest }, &options).await
 }
 
+/// `POST /api/v1/guests/GUEST/learn`
+pub(super) async fn learn(
+    caller: ApiCaller,
+    Path(guest): Path<String>,
+    uri: Uri,
+    ApiBody(body): ApiBody,
+) -> Result<Response, ApiError> {
+    caller.may_act()?;
+    let options = Options::read(&uri, &body, &[&["forget"], &COMMON[..]].concat())?;
+    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| invalid_value("guest", &why))?;
+
+    let command = if options.flag("forget")? {
+        Command::ForgetIdleLoad { guest }
+    } else {
+        Command::Learn { guest }
+    };
+    execute(&caller, command, &options).await
+}
+
 fn down(caller: &ApiCaller, hosts: Vec<HostName>, options: &Options) -> Result<Command, ApiError> {
     let parsers = &caller.api.parsers;
     let now = caller.web.local_now();

@@ -220,6 +220,20 @@ paths:
         guest, an HA guest and one that is needed are refused even then.
       parameters: [*guest, *confirm, *preview, *wait]
       responses: *outcomes
+  /api/v1/guests/{guest}/learn:
+    post:
+      tags: [commands]
+      summary: Take the present load of a guest for its idle load, like `spot learn`.
+      description: >-
+        The reply names the new thresholds, and says when the guest will be shut down. It is refused
+        if the guest has had that load for less than an hour, or if only a rule can help.
+      parameters:
+        - *guest
+        - { name: forget, in: query, schema: { type: boolean }, description: Take an earlier one back. }
+        - *confirm
+        - *preview
+        - *wait
+      responses: *outcomes
   /api/v1/control:
     post:
       tags: [commands]

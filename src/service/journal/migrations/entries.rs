@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 /// The effects that no longer exist.
 const DROPPED_EFFECTS: &[&str] = &["brought_up", "pause"];
 /// The kinds of notes that the history shows only among the details.
-const STEPS: &[&str] = &["guest_in_use", "host_wanted", "sending_changed"];
+const STEPS: &[&str] = &["guest_in_use", "host_wanted", "idle_peaks_learned", "sending_changed"];
 
 type Fields = Map<String, Value>;
 
@@ -98,6 +98,18 @@ fn keep_as_note(kind: &str, fields: &mut Fields) {
                 time(field("until"))
             ),
         ),
+        "idle_peaks_learned" => {
+            let sentence = match fields.get("cpu_percent") {
+                Some(Value::Null) | None => {
+                    format!("{guest} no longer has short peaks of CPU usage around the clock")
+                }
+                Some(percent) => format!(
+                    "{guest} has short peaks of up to {percent} % CPU around the clock, which no \
+                     longer count as use"
+                ),
+            };
+            (guest.clone(), sentence)
+        }
         "sending_changed" => {
             let sentence = match fields.get("sending") {
                 Some(Value::Null) | None => {

@@ -9,7 +9,7 @@ use spot_model::{HostName, LoadFigures, LoadSample, Observation, ObservedGuest, 
 use spot_planner::facts::usage::thresholds::Sign;
 use spot_planner::facts::usage::{activity, settings};
 use spot_planner::facts::{Facts, Guest};
-use spot_planner::plan::reports::never_idle::SignThresholds;
+use spot_planner::plan::reports::never_idle::advice::SignThresholds;
 
 use super::pattern::{Load, LoadPattern, STEP};
 
@@ -24,23 +24,34 @@ const SAMPLES_AT_MOST: usize = 3000;
 pub(super) struct JudgedLoad {
     pub thresholds: SignThresholds,
     pub pattern: LoadPattern,
+    /// When `spot learn` had last been run for its guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    confirmed_at: Option<Timestamp>,
 }
 
 impl JudgedLoad {
-    /// Whether the policy has changed what counts as load since this was judged. No `guest` stands
-    /// for `host` itself.
+    /// Whether the policy, an idle level or `spot learn` has changed what counts as load since this
+    /// was judged. No `guest` stands for `host` itself.
     pub fn is_outdated(&self, facts: &Facts<'_>, host: &HostName, guest: Option<Vmid>) -> bool {
         match guest.map(|vmid| facts.guest(vmid)) {
             Some(Some(guest)) => {
-                // No key sets the threshold for what it receives.
                 let present = guest_thresholds(facts, guest);
-                let differs = |sign: &Sign| present.get(sign) != self.thresholds.get(sign);
+                let differs = |sign: Sign| {
+                    self.depends_on(sign) && present.get(&sign) != self.thresholds.get(&sign)
+                };
                 guest.rule.is_some_and(|rule| rule.ignores_load())
-                    || [Sign::Cpu, Sign::Traffic, Sign::Sent].iter().any(differs)
+                    || confirmed_at(facts, guest) > self.confirmed_at
+                    || Sign::ALL.into_iter().any(differs)
             }
             Some(None) => false,
             None => host_thresholds(facts, host) != self.thresholds,
         }
+    }
+
+    /// A threshold that the load does not reach may follow the idle level, and changes nothing.
+    fn depends_on(&self, sign: Sign) -> bool {
+        let LoadPattern::NeverIdle(advice) = &self.pattern else { return true };
+        advice.get(&sign).is_some_and(|of_sign| of_sign.noise.is_some())
     }
 }
 
@@ -92,7 +103,7 @@ impl LoadHistory {
         }
         for (vmid, guest) in &seen.guests {
             let (figures, watch) = match seen.activity.guests.get(vmid) {
-                // A peak that is no use needs no rule either.
+                // A peak that does not count as use needs no remedy either.
                 Some(record) if record.peak_since.is_some() => continue,
                 Some(record) if record.stretch.is_some() => (record.figures, Watch::CLOSE),
                 Some(record) => (record.figures, Watch::LOOSE),
@@ -135,7 +146,8 @@ impl LoadHistory {
         let Some(vmid) = guest else {
             let quiet_for = facts.policy.host(host)?.idle?.lasts;
             let thresholds = host_thresholds(facts, host);
-            return self.judge_samples(&Measured::Host(host.clone()), thresholds, quiet_for);
+            let pattern = self.pattern(&Measured::Host(host.clone()), &thresholds, quiet_for)?;
+            return Some(JudgedLoad { thresholds, pattern, confirmed_at: None });
         };
 
         let guest = facts.guest(vmid)?;
@@ -143,22 +155,26 @@ impl LoadHistory {
         let is_signalled = activity::load_record(facts, guest).is_some_and(|record| {
             matches!(record.sample, LoadSample::Use | LoadSample::Unreadable)
         });
-        if is_signalled || thresholds.is_empty() {
-            return Some(JudgedLoad { thresholds, pattern: LoadPattern::Signal });
-        }
-        self.judge_samples(&Measured::Guest(vmid), thresholds, settings::quiet_for(facts, guest))
+        let pattern = if is_signalled || thresholds.is_empty() {
+            LoadPattern::Signal
+        } else {
+            self.pattern(&Measured::Guest(vmid), &thresholds, settings::quiet_for(facts, guest))?
+        };
+        Some(JudgedLoad { thresholds, pattern, confirmed_at: confirmed_at(facts, guest) })
     }
 
-    fn judge_samples(
+    fn pattern(
         &self,
         measured: &Measured,
-        thresholds: SignThresholds,
+        thresholds: &SignThresholds,
         quiet_for: Duration,
-    ) -> Option<JudgedLoad> {
-        let loads = evenly_spaced(self.0.get(measured)?);
-        let pattern = LoadPattern::of(&loads, &thresholds, quiet_for)?;
-        Some(JudgedLoad { thresholds, pattern })
+    ) -> Option<LoadPattern> {
+        LoadPattern::of(&evenly_spaced(self.0.get(measured)?), thresholds, quiet_for)
     }
+}
+
+fn confirmed_at(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    facts.ledger.uses.confirmed.get(&guest.vmid).map(|confirmation| confirmation.at)
 }
 
 fn guest_thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> SignThresholds {

@@ -1,25 +1,19 @@
-//! Says whether a load is never idle, and which thresholds would let its host sleep.
-//!
-//! A guest is busy by up to four *signs*. Each is judged on its own, and keeps its threshold unless
-//! the idle load reaches it, so that the new rule still notices as many real uses as it can.
+//! Says whether a load is never idle by the service's own measurements, and how it reaches each
+//! threshold.
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{GuestLoad, LoadRecord, LoadSample, PeakWatch};
-use spot_planner::facts::usage::peaks::{self, MISSING_ONE_IN, PeakSample};
+use spot_model::GuestLoad;
+use spot_planner::facts::usage::idle_level;
 use spot_planner::facts::usage::thresholds::{JUST_ABOVE_IDLE, Sign};
-use spot_planner::facts::usage::{idle_level, load};
-use spot_planner::plan::reports::never_idle::{Advice, Noise, SignAdvice, SignThresholds};
+use spot_planner::plan::reports::never_idle::advice::{Advice, Series, SignAdvice, SignThresholds};
 
 /// The time that each [`Load`] of a series stands for. PVE measures no more often than this.
 pub(super) const STEP: Duration = Duration::from_secs(10);
 const HOUR: Duration = Duration::from_hours(1);
-/// A load is never idle if it counts as use for this share of the time. The rest allows for a lull.
-const NEVER_IDLE_SHARE: f64 = 0.8;
-/// Fewer stretches of load than this may be separate uses.
-const FEWEST_BURSTS: usize = 4;
+/// A load still reaches a threshold in every hour if it fails to in one of this many.
+const MISSING_ONE_IN: usize = 10;
 
 /// One measurement of all signs, in half the space of a [`GuestLoad`].
 #[derive(Clone, Copy)]
@@ -31,9 +25,9 @@ pub(super) struct Load([f32; Sign::ALL.len()]);
 pub(super) enum LoadPattern {
     /// It has the advice for each sign that is checked. At least one of them is noisy.
     NeverIdle(Advice),
-    /// It is never idle for long, because of bursts that look like those of a use.
-    Bursts,
     /// It is idle at times, like real work.
+    // Journals up to schema 13 have this name for bursts, without any advice.
+    #[serde(alias = "bursts")]
     Varying,
     /// The signal of `in_use.when` shows the use, and not the load.
     Signal,
@@ -63,49 +57,28 @@ impl LoadPattern {
             return None;
         }
 
-        let present = Replay::of(loads, thresholds, quiet_for);
-        if (present.in_use as f64) < loads.len() as f64 * NEVER_IDLE_SHARE {
+        let series = Series { step: STEP, quiet_for };
+        let is_load =
+            |load: &Load| thresholds.iter().any(|(sign, from)| load.of(*sign) >= *from as f64);
+        if !series.is_never_idle(loads.iter().map(is_load)) {
             return Some(LoadPattern::Varying);
         }
 
         let advice: Advice = thresholds
             .iter()
-            .map(|(sign, threshold)| Some((*sign, advise(*sign, *threshold, loads)?)))
+            .map(|(sign, threshold)| Some((*sign, advise(*sign, *threshold, loads, series)?)))
             .collect::<Option<_>>()?;
-        let advised =
-            advice.iter().filter_map(|(sign, advice)| Some((*sign, advice.threshold?))).collect();
-
-        Some(if Replay::of(loads, &advised, quiet_for).has_bursts() {
-            LoadPattern::Bursts
-        } else if advice.values().any(|advice| advice.noise.is_some()) {
-            LoadPattern::NeverIdle(advice)
-        } else {
-            LoadPattern::Varying
-        })
+        let is_noisy = advice.values().any(|advice| advice.noise.is_some());
+        Some(if is_noisy { LoadPattern::NeverIdle(advice) } else { LoadPattern::Varying })
     }
 }
 
-fn advise(sign: Sign, present: u64, loads: &[Load]) -> Option<SignAdvice> {
+fn advise(sign: Sign, present: u64, loads: &[Load], series: Series) -> Option<SignAdvice> {
     let values: Vec<f64> = loads.iter().map(|load| load.of(sign)).collect();
     let level = idle_level::lowest_steady(values.clone(), present as f64)?;
-    let mut advice =
-        SignAdvice { level: level.round() as u64, noise: None, threshold: Some(present) };
 
-    if let Some(value) = steady_noise(&values, level, present as f64) {
-        advice.noise = Some(Noise::Steady(value.round() as u64));
-        advice.threshold = sign.threshold_for_rule(level);
-    }
-
-    // Bursts of traffic raise no threshold, because players fetch in bursts. Each round raises the
-    // one for CPU by a percent at least, until no use could reach it.
-    while sign == Sign::Cpu
-        && let Some(threshold) = advice.threshold
-        && let Some(peak) = recurring_peak(&values, threshold as f64)
-    {
-        advice.noise = Some(Noise::Peaks(peak.round() as u64));
-        advice.threshold = sign.threshold_for_rule(peak);
-    }
-    Some(advice)
+    let reached = steady_noise(&values, level, present as f64);
+    Some(SignAdvice::steady(sign, present, level, reached).above_bursts(sign, &values, series))
 }
 
 /// The value with which an idle load reaches `threshold`. One that wavers around the threshold has
@@ -118,16 +91,6 @@ fn steady_noise(values: &[f64], level: f64, threshold: f64) -> Option<f64> {
     let idle: Vec<_> =
         values.iter().map(|value| (*value < level * JUST_ABOVE_IDLE).then_some(*value)).collect();
     reached_hourly(&idle, threshold)
-}
-
-/// The height of the short peaks that reach `threshold` every hour.
-fn recurring_peak(values: &[f64], threshold: f64) -> Option<f64> {
-    let mut watch = PeakWatch::default();
-    for (value, step) in values.iter().zip(0..) {
-        let sample = if *value >= threshold { PeakSample::Cpu(*value) } else { PeakSample::Quiet };
-        peaks::note(&mut watch, sample, Timestamp::UNIX_EPOCH + STEP * step);
-    }
-    peaks::hourly_height(&watch).map(f64::from)
 }
 
 /// The typical value at or above `threshold` in the quietest hours, if each hour has one. `None`
@@ -157,45 +120,11 @@ fn steps(length: Duration) -> usize {
     length.div_duration_f64(STEP) as usize
 }
 
-/// What the service would make of a series under some thresholds. The times are in steps.
-#[derive(Default)]
-struct Replay {
-    stretches: usize,
-    in_use: usize,
-    quiet: usize,
-    quiet_but_in_use: usize,
-}
-
-impl Replay {
-    fn of(loads: &[Load], thresholds: &SignThresholds, quiet_for: Duration) -> Replay {
-        let mut replay = Replay::default();
-        let mut record = LoadRecord::default();
-        for (measured, step) in loads.iter().zip(0..) {
-            let at = Timestamp::UNIX_EPOCH + STEP * step;
-            let is_load = thresholds.iter().any(|(sign, from)| measured.of(*sign) >= *from as f64);
-            replay.stretches += usize::from(is_load && record.sample != LoadSample::Load);
-
-            let sample = if is_load { LoadSample::Load } else { LoadSample::Quiet };
-            record = load::after_sample(record, sample, at);
-
-            let is_in_use = load::state(&record, quiet_for, at).is_in_use();
-            replay.in_use += usize::from(is_in_use);
-            replay.quiet += usize::from(!is_load);
-            replay.quiet_but_in_use += usize::from(!is_load && is_in_use);
-        }
-        replay
-    }
-
-    /// Whether bursts keep the guest in use for most of the time between them.
-    fn has_bursts(&self) -> bool {
-        self.stretches >= FEWEST_BURSTS
-            && self.quiet_but_in_use as f64 >= self.quiet as f64 * NEVER_IDLE_SHARE
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::iter::repeat_n;
+
+    use spot_planner::plan::reports::never_idle::advice::Noise;
 
     use super::*;
 
@@ -231,7 +160,7 @@ mod tests {
             ),
             ("a cron job", |at| (job(at, (1, 5), 28.0, 1.0), 0.0, 0.0), (Some(42), 1_000, 30)),
             ("a small waver", |at| (job(at, (3, 6), 8.0, 11.0), 0.0, 0.0), (Some(12), 1_000, 30)),
-            ("a wide one", |at| (11.0 + (at * 7 % 11) as f32, 0.0, 0.0), (Some(32), 1_000, 30)),
+            ("a wide one", |at| (11.0 + (at * 7 % 11) as f32, 0.0, 0.0), (Some(30), 1_000, 30)),
             ("single peaks", |at| (job(at, (1, 60), 60.0, 13.0), 0.0, 0.0), (Some(20), 1_000, 30)),
             (
                 "peaks in one evening",
@@ -259,18 +188,48 @@ mod tests {
     }
 
     #[test]
-    fn a_load_that_looks_like_a_use_gets_no_thresholds() {
-        use LoadPattern::{Bursts, Varying};
-        let cases: [(&str, Minutes, _); 5] = [
-            ("a nightly render", |at| (job(at, (360, 720), 7.0, 60.0), 0.0, 0.0), Varying),
-            ("an hourly job", |at| (job(at, (3, 60), 40.0, 1.0), 0.0, 0.0), Varying),
-            ("a frequent job", |at| (job(at, (4, 15), 40.0, 1.0), 0.0, 0.0), Bursts),
-            ("a player", |at| (1.0, 0.0, job(at, (1, 4), 5e3, 0.0)), Bursts),
-            ("a busy disk", |at| (13.0, job(at, (1, 4), 5e3, 0.0), 0.0), Bursts),
+    fn a_load_that_is_idle_at_times_gets_no_thresholds() {
+        let cases: [(&str, Minutes); 2] = [
+            ("a nightly render", |at| (job(at, (360, 720), 7.0, 60.0), 0.0, 0.0)),
+            ("an hourly job", |at| (job(at, (3, 60), 40.0, 1.0), 0.0, 0.0)),
         ];
 
-        for (what, load_at, expected) in cases {
-            assert_eq!(pattern(720, load_at), Some(expected), "{what}");
+        for (what, load_at) in cases {
+            assert_eq!(pattern(720, load_at), Some(LoadPattern::Varying), "{what}");
+        }
+    }
+
+    #[test]
+    fn only_short_peaks_of_cpu_are_told_from_the_bursts_of_a_use() {
+        use Noise::{Bursts, Peaks};
+        let cases: [(&str, Minutes, _, _); 4] = [
+            ("cron", |at| (job(at, (1, 5), 40.0, 1.0), 0.0, 0.0), Sign::Cpu, (Peaks(40), Some(60))),
+            (
+                "a job",
+                |at| (job(at, (4, 15), 40.0, 1.0), 0.0, 0.0),
+                Sign::Cpu,
+                (Bursts(40), Some(60)),
+            ),
+            (
+                "a player",
+                |at| (1.0, 0.0, job(at, (1, 4), 500.0, 0.0)),
+                Sign::Sent,
+                (Bursts(500_000), None),
+            ),
+            (
+                "a disk",
+                |at| (13.0, job(at, (1, 4), 5e3, 0.0), 0.0),
+                Sign::Traffic,
+                (Bursts(5_000_000), None),
+            ),
+        ];
+
+        for (what, load_at, sign, (noise, threshold)) in cases {
+            let Some(LoadPattern::NeverIdle(advice)) = pattern(720, load_at) else {
+                panic!("{what} is {:?}", pattern(720, load_at));
+            };
+            let found = (advice[&sign].noise, advice[&sign].threshold);
+            assert_eq!(found, (Some(noise), threshold), "{what}");
         }
     }
 

@@ -1,8 +1,9 @@
-//! Words the causes of missed sleeps and their remedies. Only a guest that is never idle gets a rule
-//! to paste.
+//! Words the causes of missed sleeps and their remedies. Only a guest that is never idle gets
+//! `spot learn` or a rule to paste.
 
 use spot_messages::{Text, about, list};
 use spot_model::{HostName, Vmid};
+use spot_planner::facts::usage::settings::cores;
 use spot_planner::facts::usage::thresholds::Sign;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::ledger::OnCause;
@@ -13,7 +14,8 @@ use super::loads::JudgedLoad;
 use super::nights::{MissedBy, is_use};
 use super::pattern::LoadPattern;
 
-const ALREADY_CHANGED: &str = "the policy has been changed; this ends when the host sleeps on time";
+const ALREADY_CHANGED: &str =
+    "what counts as use has changed since; this ends when the host sleeps on time";
 
 pub(super) struct Explanation<'a> {
     /// The cause that stands for all that are named. It must not change from night to night while
@@ -29,8 +31,8 @@ pub(super) struct Explanation<'a> {
 struct Diagnosis<'a> {
     cause: &'a OnCause,
     sentence: String,
-    /// What to do unless the use is real; `None` if the policy has been changed already.
-    step: Option<String>,
+    /// `None` if what counts as use has changed already.
+    remedy: Option<Text>,
 }
 
 /// `causes` must not be empty, and begins with the one that has cost the most. A host
@@ -64,10 +66,7 @@ pub(super) fn explain<'a>(
         [only] => Explanation {
             cause: only.cause,
             because: format!(", because {}", only.sentence),
-            remedy: match &only.step {
-                Some(step) => format!("{UNLESS_REAL}. Otherwise {step}").into(),
-                None => ALREADY_CHANGED.into(),
-            },
+            remedy: only.remedy.clone().unwrap_or_else(|| ALREADY_CHANGED.into()),
             details: Vec::new(),
         },
         [first, ..] => name_noisy(host, first.cause, &noisy),
@@ -77,74 +76,70 @@ pub(super) fn explain<'a>(
 /// `None` if the load looks like real work, or too little of it is known.
 fn diagnose<'a>(facts: &Facts<'_>, host: &HostName, by: &MissedBy<'a>) -> Option<Diagnosis<'a>> {
     let load = by.load?;
-    let (sentence, step) = match by.cause.guest {
+    let (sentence, remedy) = match by.cause.guest {
         Some(vmid) => of_guest(facts, facts.guest(vmid)?, load)?,
         None => of_own_load(host, load)?,
     };
 
     let is_outdated = load.is_outdated(facts, host, by.cause.guest);
-    Some(Diagnosis { cause: by.cause, sentence, step: (!is_outdated).then_some(step) })
+    Some(Diagnosis { cause: by.cause, sentence, remedy: (!is_outdated).then_some(remedy) })
 }
 
-fn of_guest(facts: &Facts<'_>, guest: Guest<'_>, load: &JudgedLoad) -> Option<(String, String)> {
+fn of_guest(facts: &Facts<'_>, guest: Guest<'_>, load: &JudgedLoad) -> Option<(String, Text)> {
     let vmid = guest.vmid;
     match &load.pattern {
         LoadPattern::NeverIdle(advice) => Some((
             format!("guest {vmid} is never idle. {}", idle_load(&load.thresholds, advice)),
-            never_idle::step(facts, guest, advice),
-        )),
-        LoadPattern::Bursts => Some((
-            format!(
-                "guest {vmid} is never idle for long. Its load returns in bursts, like that of a \
-                 video player"
-            ),
-            format!(
-                "name a signal for its use in `in_use.when`, or set those of `in_use.cpu`, \
-                 `in_use.traffic` and `in_use.sent` to `ignore` that the bursts reach. `spot why {vmid}` \
-                 shows its load"
-            ),
+            never_idle::remedy(facts, guest, cores(guest), advice),
         )),
         LoadPattern::Signal => Some((
             format!("guest {vmid} stays in use by the signal in its `in_use.when`"),
-            "check that signal; `spot status` shows its value".to_owned(),
+            unless_real("check that signal; `spot status` shows its value"),
         )),
         LoadPattern::Varying => None,
     }
 }
 
-fn of_own_load(host: &HostName, load: &JudgedLoad) -> Option<(String, String)> {
+fn of_own_load(host: &HostName, load: &JudgedLoad) -> Option<(String, Text)> {
     let LoadPattern::NeverIdle(advice) = &load.pattern else { return None };
     let percent = advice.get(&Sign::Cpu)?.threshold?;
     Some((
         format!("{host} is never idle itself. {}", idle_load(&load.thresholds, advice)),
-        format!("run `spot edit`, and write `below: {percent}%` under `idle` of {host}"),
+        unless_real(&format!(
+            "run `spot edit`, and write `below: {percent}%` under `idle` of {host}"
+        )),
     ))
 }
 
-/// Several rules are too long for a notification, so they are the details of the problem.
+fn unless_real(step: &str) -> Text {
+    format!("{UNLESS_REAL}. Otherwise {step}").into()
+}
+
+/// Several remedies are too long for a notification, so they are the details of the problem.
 fn name_noisy<'a>(host: &HostName, cause: &'a OnCause, noisy: &[Diagnosis<'_>]) -> Explanation<'a> {
     let subjects = list(noisy.iter().map(|diagnosis| match diagnosis.cause.guest {
         Some(vmid) => format!("guest {vmid}"),
         None => format!("{host} itself"),
     }));
-    let remedy = if noisy.iter().all(|diagnosis| diagnosis.step.is_none()) {
-        ALREADY_CHANGED.to_owned()
+    let remedy = if noisy.iter().all(|diagnosis| diagnosis.remedy.is_none()) {
+        ALREADY_CHANGED.into()
     } else {
         format!(
-            "{UNLESS_REAL}. Otherwise change the policy for each of them; `spot why {host}` and \
-             the host's page in the web UI show the rules to paste"
+            "spot waits for about a week for a light load that stays as it is, and for any other \
+             load as long as it lasts. `spot why {host}` shows what you can do for each of them"
         )
+        .into()
     };
-    let detail = |Diagnosis { cause, sentence, step }: &Diagnosis<'_>| ProblemDetail {
+    let detail = |Diagnosis { cause, sentence, remedy }: &Diagnosis<'_>| ProblemDetail {
         guest: cause.guest,
         sentence: sentence.clone(),
-        remedy: step.as_deref().unwrap_or("its policy has been changed already").into(),
+        remedy: remedy.clone().unwrap_or_else(|| "what counts as its use has changed since".into()),
     };
 
     Explanation {
         cause,
         because: format!(", because {subjects} are never idle"),
-        remedy: remedy.into(),
+        remedy,
         details: noisy.iter().map(detail).collect(),
     }
 }
@@ -181,7 +176,7 @@ fn name_causes<'a>(host: &HostName, causes: &[MissedBy<'a>], is_overdue: bool) -
     Explanation {
         cause: cause.unwrap_or(causes[0].cause),
         because,
-        remedy: format!("{UNLESS_REAL}. Otherwise {step}").into(),
+        remedy: unless_real(&step),
         details: Vec::new(),
     }
 }

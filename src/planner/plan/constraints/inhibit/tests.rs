@@ -74,7 +74,11 @@ fn quiet() -> Observation {
     answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(Box::default()));
     let no_pools = spot_model::upkeep::ObservedPools::Listed(BTreeMap::new());
     answer(&mut seen, Question::Pools("host2".into()), Answer::Pools(no_pools));
-    answer(&mut seen, Question::HostTraffic("host2".into()), Answer::HostTraffic(Vec::new()));
+    answer(
+        &mut seen,
+        Question::HostTraffic("host2".into()),
+        Answer::HostTraffic(Default::default()),
+    );
     answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
     answer(&mut seen, Question::Storages, Answer::Storages(BTreeMap::new()));
     seen
@@ -371,7 +375,7 @@ fn a_reported_block_stands_until_the_new_answer() {
 }
 
 #[test]
-fn unreadable_data_counts_as_active_except_for_the_history() {
+fn unreadable_data_counts_as_active() {
     let serves = format!("{SERVES}, busy_while: [games]");
     let questions: Vec<Question> = quiet().answers.keys().cloned().collect();
     let mut unread = Vec::new();
@@ -380,22 +384,18 @@ fn unreadable_data_counts_as_active_except_for_the_history() {
         let gap = spot_model::Gap { what: "it".into(), why: "no response".into() };
         seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
         let codes = inhibitor_codes(&serves, &seen, Pending);
-        // A host without a history would otherwise never sleep.
-        let blocks = !matches!(question, Question::HostTraffic(_));
         assert_eq!(
             codes.as_ref().map(|codes| !codes.is_empty()),
-            Some(blocks),
+            Some(true),
             "{question:?}: {codes:?}"
         );
-        if blocks {
-            unread.push(codes);
-        }
+        unread.push(codes);
 
         seen.answers.remove(question);
         assert_eq!(inhibitor_codes(&serves, &seen, Pending), None, "{question:?}");
     }
 
-    assert_eq!(unread.len(), 8);
+    assert_eq!(unread.len(), 9);
 }
 
 #[test]
@@ -407,11 +407,12 @@ fn a_failed_reading_of_the_history_does_not_end_known_traffic() {
     record.member = true;
     record.sends_since = Some(now().civil);
 
-    let quiet_minute = |back| spot_model::SentMinute {
+    let quiet_minute = |back| spot_model::TrafficMinute {
         until: now().civil - Duration::from_mins(back),
         bytes_per_second: 0,
     };
-    let no_traffic = Answer::HostTraffic((0..10).rev().map(quiet_minute).collect());
+    let minutes = (0..10).rev().map(quiet_minute).collect();
+    let no_traffic = Answer::HostTraffic(spot_model::HostTraffic { minutes, ..Default::default() });
     let gap = spot_model::Gap { what: "it".into(), why: "no response".into() };
 
     for (answer, ends) in [(Ok(no_traffic), true), (Err(gap), false)] {
@@ -420,7 +421,7 @@ fn a_failed_reading_of_the_history_does_not_end_known_traffic() {
         seen.answers.insert(Question::HostTraffic(host.clone()), read);
 
         let facts = crate::facts::Facts::new(&policy, &seen, &ledger, now().civil);
-        assert_eq!(!traffic::changed(&facts).is_empty(), ends);
+        assert_eq!(!crate::facts::hosts::traffic::changed(&facts).is_empty(), ends);
     }
 }
 
