@@ -19,7 +19,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot_story::Story;
 use spot_story::play::Pace;
 use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
@@ -118,30 +117,10 @@ fn setting(name: &str) -> Option<u64> {
     Some(text.to_str().and_then(|text| text.parse().ok()).expect("a whole number"))
 }
 
-/// Plays a story without a stop, and judges it as the suite `stories` does.
-fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
-    let (played, verdicts) = home::play_story(story, pace, None);
-    let faults = [
-        files::failed(&verdicts),
-        played.unexpected_warnings.clone(),
-        played.false_statements.clone(),
-        played.vacuous_expectations.clone(),
-    ]
-    .concat();
-    if !faults.is_empty() {
-        // A broken rule ends the play early, and is then the cause of the other faults.
-        played.kept_its_promises()?;
-        return Err(faults.join("\n").into());
-    }
-
-    played.claims.add_to_total();
-    Ok(played)
-}
-
 /// Stops a story at some of its requests, evenly distributed: its expectations must still be met.
 fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(&story, pace)?;
+    let undisturbed = home::check_story(&story, pace)?;
     if !is_chosen_for_a_stop(&file.name) {
         return Ok(());
     }
@@ -158,7 +137,7 @@ fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     stops.truncate(usize::try_from(setting("SPOT_CRASH_STOPS").unwrap_or(1))?);
 
     for ((request, words, _), stop) in stops {
-        let (played, verdicts) = home::play_story(&story, pace, Some(Halt { request, stop }));
+        let (played, verdicts) = home::interrupt_story(&story, pace, Halt { request, stop });
         let timed = TIMED_TO_THE_SECOND.contains(&file.name.as_str());
         let mut faults = if timed { Vec::new() } else { files::failed(&verdicts) };
         faults.extend(played.kept_its_promises().err());
@@ -205,7 +184,7 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
 
 fn survives_every_stop(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(&story, pace)?;
+    let undisturbed = home::check_story(&story, pace)?;
 
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
@@ -214,7 +193,7 @@ fn survives_every_stop(file: &File, pace: Pace) -> Result<(), Failed> {
             if stop == Stop::Unmeant && !first {
                 continue;
             }
-            let (played, _) = home::play_story(&story, pace, Some(Halt { request, stop }));
+            let (played, _) = home::interrupt_story(&story, pace, Halt { request, stop });
             if let Err(fault) = same_end(&undisturbed, &played) {
                 faults.push(format!("stopped at request {request} ({words}), {stop:?}: {fault}"));
             }

@@ -15,17 +15,11 @@ mod remedies;
 #[path = "stories/sentences.rs"]
 mod sentences;
 
-use std::rc::Rc;
-
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot_story::play::Pace;
-use spot_story::{
-    Story, block_on_local, judge, record_beside, unexpected_warnings, unreported_backup_failure,
-    vacuous_expectations,
-};
+use spot_story::Story;
 use spot_testkit::files::File;
-use spot_testkit::statements::{ClaimCounts, Statements};
-use spot_testkit::{files, pace, sample};
+use spot_testkit::statements::ClaimCounts;
+use spot_testkit::{files, home, pace, sample};
 
 /// The sample has every fiftieth story, and those that have changed since the last commit.
 const SAMPLE_EVERY: usize = 50;
@@ -94,28 +88,11 @@ fn with_other_doors(file: File) -> Option<Trial> {
 }
 
 fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
-    match pace::check(file, |pace| play(story, pace)) {
+    match pace::check(file, |pace| Ok(home::check_story(story, pace).map(drop)?)) {
         Ok(()) if file.pending => {
             Err("it ends well: take its name off tests/stories/PENDING".into())
         }
         Err(_) if file.pending => Ok(()),
         verdict => verdict,
     }
-}
-
-fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
-    let statements = Rc::new(Statements::at_pace(pace));
-    let (record, _) = block_on_local(record_beside(story, &statements));
-
-    let mut failed = files::failed(&judge(story, &record));
-    failed.extend(unexpected_warnings(story, &record));
-    failed.extend(unreported_backup_failure(story, &record));
-    failed.extend(statements.failures(story));
-    failed.extend(vacuous_expectations(story, &record));
-    if !failed.is_empty() {
-        return Err(failed.join("\n").into());
-    }
-
-    statements.counts().add_to_total();
-    Ok(())
 }

@@ -26,12 +26,16 @@ use spot_service::{
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
 use spot_story::play::{self, CompletedTurn, Hooks, Pace, Simulation};
-use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
+use spot_story::{
+    STRIDE, Story, Verdict, block_on_local, judge, record_beside, unexpected_warnings,
+    unreported_backup_failure, vacuous_expectations,
+};
 use tokio::sync::Notify;
 
+use crate::files;
 use crate::log::{self, Line};
 use crate::retries::WakeRetries;
-use crate::statements::{ClaimCounts, Statements};
+use crate::statements::Statements;
 use crate::watch::{self, Watch};
 
 /// How long nothing may change at the end: many quiet turns, and longer than any observation is
@@ -176,12 +180,6 @@ pub struct Played {
     /// Broken safety rules found by the observer: the rule, and a sentence.
     found: Vec<(&'static str, String)>,
     pub halted: bool,
-    /// Of a story: the warnings that it sent and does not expect.
-    pub unexpected_warnings: Vec<String>,
-    /// Of a story: its expectations that cannot fail.
-    pub vacuous_expectations: Vec<String>,
-    pub false_statements: Vec<String>,
-    pub claims: ClaimCounts,
 }
 
 impl Played {
@@ -268,37 +266,33 @@ pub fn play_until_calm(home: Home, halt: Option<Halt>, earliest: Duration) -> Pl
     played(home, Recorder { calm_from: Some(earliest), ..Recorder::new(halt) })
 }
 
-/// Plays a story file, and returns the verdicts on its expectations.
-pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
-    let policies = match story.home().policy {
-        PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
-            [("policy.yaml".to_owned(), Ok(*policy))].into()
-        }
-        PolicyUpdate::Refused { .. } => BTreeMap::new(),
-    };
-    let name = story.name.clone();
-    let turn_interval = Some(STRIDE);
-    let statements = halt.is_none().then(Statements::default);
-    let recorder =
-        Recorder { name, policies, turn_interval, pace, statements, ..Recorder::new(halt) };
-    let recorder = Rc::new(recorder);
-
+/// Plays a story without a stop, and makes every check that applies to all stories.
+pub fn check_story(story: &Story, pace: Pace) -> Result<Played, String> {
+    let recorder = Rc::new(Recorder::of_story(story, pace, None));
     let (record, simulation) = block_on_local(record_beside(story, &recorder));
+    let played = recorder.result(&simulation);
+    let statements = recorder.statements.as_ref().expect("the story had no stop");
 
-    let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
-    let vacuous_expectations = spot_story::vacuous_expectations(story, &record);
-    let false_statements =
-        recorder.statements.iter().flat_map(|statements| statements.failures(story)).collect();
-    let claims = recorder.statements.as_ref().map(Statements::counts).unwrap_or_default();
-    let played = Played {
-        unexpected_warnings,
-        vacuous_expectations,
-        false_statements,
-        claims,
-        ..recorder.result(&simulation)
-    };
+    let mut faults = files::failed(&judge(story, &record));
+    faults.extend(unexpected_warnings(story, &record));
+    faults.extend(unreported_backup_failure(story, &record));
+    faults.extend(statements.failures(story));
+    faults.extend(vacuous_expectations(story, &record));
+    if !faults.is_empty() {
+        // A broken rule ends the play early, and is then the cause of the other faults.
+        played.kept_its_promises()?;
+        return Err(faults.join("\n"));
+    }
 
-    (played, judge(story, &record))
+    statements.counts().add_to_total();
+    Ok(played)
+}
+
+/// Plays a story with one stop, and returns the verdicts on its expectations.
+pub fn interrupt_story(story: &Story, pace: Pace, halt: Halt) -> (Played, Vec<Verdict>) {
+    let recorder = Rc::new(Recorder::of_story(story, pace, Some(halt)));
+    let (record, simulation) = block_on_local(record_beside(story, &recorder));
+    (recorder.result(&simulation), judge(story, &record))
 }
 
 fn played(home: Home, recorder: Recorder) -> Played {
@@ -423,6 +417,24 @@ impl Recorder {
             stopping: Cell::new(false),
             stopped: Notify::new(),
             turns: RefCell::default(),
+        }
+    }
+
+    fn of_story(story: &Story, pace: Pace, halt: Option<Halt>) -> Recorder {
+        let policies = match story.home().policy {
+            PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
+                [("policy.yaml".to_owned(), Ok(*policy))].into()
+            }
+            PolicyUpdate::Refused { .. } => BTreeMap::new(),
+        };
+
+        Recorder {
+            name: story.name.clone(),
+            policies,
+            turn_interval: Some(STRIDE),
+            pace,
+            statements: halt.is_none().then(Statements::default),
+            ..Recorder::new(halt)
         }
     }
 
@@ -622,10 +634,6 @@ impl Recorder {
             retried: turns.retried.clone(),
             found: self.watch.found(),
             halted: self.halted.get(),
-            unexpected_warnings: Vec::new(),
-            vacuous_expectations: Vec::new(),
-            false_statements: Vec::new(),
-            claims: ClaimCounts::default(),
         }
     }
 }

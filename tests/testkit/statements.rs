@@ -31,7 +31,7 @@ use spot_planner::status::Published;
 use spot_service::journal::StoredEntry;
 use spot_service::{Command, CommandReply};
 use spot_sim::World;
-use spot_story::play::{CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
+use spot_story::play::{CompletedTurn, Hooks, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story};
 use successes::Successes;
 use times::AnnouncedTimes;
@@ -40,7 +40,6 @@ use times::AnnouncedTimes;
 #[derive(Default)]
 pub struct Statements {
     checks: RefCell<Checks>,
-    pace: Pace,
 }
 
 #[derive(Default)]
@@ -80,10 +79,6 @@ impl Turn<'_> {
 }
 
 impl Statements {
-    pub fn at_pace(pace: Pace) -> Statements {
-        Statements { pace, ..Statements::default() }
-    }
-
     pub fn note_request(&self, request: &Request) {
         self.checks.borrow_mut().requests.push(request.clone());
     }
@@ -109,10 +104,6 @@ impl Statements {
 impl Hooks for Statements {
     fn turn_interval(&self) -> Option<Duration> {
         Some(STRIDE)
-    }
-
-    fn pace(&self) -> Pace {
-        self.pace
     }
 
     async fn on_request(
