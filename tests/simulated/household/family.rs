@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::diary::{Cause, Subject, Use};
 use crate::exceptions::{
     BELOW_THE_THRESHOLDS, COMMAND_COMES_FIRST, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER,
-    STILL_RECONNECTING, STOPPED_BY_OWNER,
+    SENT_OFF_MEANWHILE, STILL_RECONNECTING, STOPPED_BY_OWNER,
 };
 use crate::home::{Access, App, MONITOR, Measure, PHOTOS, Pastime, Shape, chance, pick};
 use crate::house::House;
@@ -43,8 +43,11 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
 
     let is_served = visit.keep_trying(house.home.boot[app.host] + PATIENCE).await;
     let waited = asked..house.now();
-    if continues_retries(house, app, asked) || is_sent_off_during(house, app, &waited) {
+    if continues_retries(house, app, asked) {
         house.excuse(STILL_RECONNECTING, subject, waited.clone());
+    }
+    if is_sent_off_during(house, app, &waited) {
+        house.excuse(SENT_OFF_MEANWHILE, subject, waited.clone());
     }
 
     let cut_off = if is_served { visit.stay(random).await } else { None };

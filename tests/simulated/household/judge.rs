@@ -9,12 +9,9 @@ use std::time::Duration;
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
-use crate::exceptions::{
-    COMMAND_COMES_FIRST, Count, Exception, ONE_WAKE_OF_A_SHARE, SHUT_DOWN_BY_OWNER,
-};
+use crate::exceptions::{self, Count, Exception, ONE_WAKE_OF_A_SHARE, SHUT_DOWN_BY_OWNER};
 use crate::hibernation::DESKTOP;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
-use crate::owner::LEASE;
 use crate::periods::{
     NEVER, Period, hours, instant, length, local, minutes, overlap, widened, without,
 };
@@ -27,7 +24,7 @@ const WARNED_WITHIN: Duration = hours(1);
 /// Everything works again this long after a trouble has ended.
 const RECOVERY: Duration = minutes(15);
 /// A host may be woken this long before it is wanted, and stay on this long afterwards.
-const AHEAD: Duration = minutes(30);
+pub const AHEAD: Duration = minutes(30);
 const AFTERWARDS: Duration = hours(1);
 /// A host that boots more slowly than `spot` first assumes is up this late in its window.
 const LATE: Duration = minutes(3);
@@ -63,11 +60,11 @@ impl Harm {
     }
 }
 
-struct Judge<'j> {
-    home: &'j Home,
-    diary: &'j Diary,
-    days: u32,
-    whole: Period,
+pub struct Judge<'j> {
+    pub home: &'j Home,
+    pub diary: &'j Diary,
+    pub days: u32,
+    pub whole: Period,
     /// The runs of the backup for which hosts may be on.
     allowed_backups: Vec<Period>,
 }
@@ -103,6 +100,11 @@ pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
 
     findings.sort_by_key(|finding| finding.period.start);
     findings
+}
+
+/// Whether `warning` was sent in this period, or soon after it.
+pub fn is_sent_during(warning: &Warning, period: &Period) -> bool {
+    widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at)
 }
 
 impl Judge<'_> {
@@ -188,7 +190,7 @@ impl Judge<'_> {
     }
 
     /// The host that serves the disk of the desktop.
-    fn storage_host(&self) -> Option<Host> {
+    pub fn storage_host(&self) -> Option<Host> {
         self.home.desktop?.storage_host
     }
 
@@ -354,7 +356,7 @@ impl Judge<'_> {
             let runs = |guest: &Vmid| self.diary.times_up(Subject::Guest(*guest)).any(is_then);
             let is_wanted = at + AHEAD > self.whole.end
                 || self.may_be_on(host, RECOVERY).any(is_then)
-                || self.is_overtaken(host, at);
+                || exceptions::for_wake(self, host, at).is_some();
 
             let what = if periods_of(&self.diary.repairs, host).any(is_then) {
                 "was woken during its repair"
@@ -365,20 +367,6 @@ impl Judge<'_> {
             };
             Some(Harm::new(Count::NeedlessWakes, Subject::Host(host), instant(at), what))
         })
-    }
-
-    /// Whether a command or a power cut came so soon after a wake `at` that time that the diary does
-    /// not show what it was for.
-    fn is_overtaken(&self, host: Host, at: Duration) -> bool {
-        let begins_soon = |period: &Period| (at..at + AHEAD).contains(&period.start);
-        let is_skipped = periods_of(&self.diary.pauses, host).any(|pause| begins_soon(&pause))
-            && self.diary.written_windows(host, 0..self.days).iter().any(begins_soon);
-        let is_cut = self.diary.troubles.iter().any(|trouble| {
-            matches!(trouble.cause, Cause::Outage | Cause::Unreachable | Cause::LeftOff)
-                && [Subject::Home, Subject::Host(host)].contains(&trouble.subject)
-                && begins_soon(&trouble.period)
-        });
-        is_skipped || is_cut
     }
 
     fn unforgiven(&self, harm: &Harm) -> Option<Finding> {
@@ -488,29 +476,8 @@ impl Judge<'_> {
     }
 
     fn is_founded(&self, warning: &Warning, harms: &[Harm]) -> bool {
-        let is_during =
-            |period: &Period| widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at);
-        if warning.is_announcement()
-            && periods_of(&self.diary.by_hand, warning.host.unwrap_or_default())
-                .any(|period| is_during(&period))
-        {
-            return true;
-        }
-
-        if warning.code == "goes_off" && self.follows_start_by_person(warning) {
-            return true;
-        }
-
-        let has_trouble = self.diary.troubles.iter().any(|trouble| {
-            let concerns_quorum = self.home.shape == Shape::Stock
-                && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
-            // This warning counts the last three nights.
-            let is_counted = warning.code == "stays_on_daily"
-                && widened(&trouble.period, Duration::ZERO, hours(3 * 24)).contains(&warning.at);
-            trouble.cause != Cause::Restart
-                && (is_during(&trouble.period) || is_counted)
-                && (concerns_quorum || self.diary.is_about(warning, trouble.subject))
-        });
+        let is_during = |period: &Period| is_sent_during(warning, period);
+        let has_trouble = self.troubles_behind(warning).any(|trouble| is_during(&trouble.period));
 
         // A backup is worth a warning also if the owner has caused its loss, and beforehand.
         let has_harm = harms.iter().any(|harm| match harm.finding.count {
@@ -525,51 +492,17 @@ impl Judge<'_> {
             }
         });
 
-        let is_kept_off = self.diary.excused.iter().any(|(exception, _, period)| {
-            exception.excuses.contains(&Count::BackupsLost) && period.contains(&warning.at)
-        });
-        let foretells = warning.code.contains("backup")
-            && (is_kept_off || warning.at + hours(24) > self.whole.end);
-        // No drawn cluster has a vote to spare.
-        let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
-
-        let lacks_its_server = warning.code == "guest_waits"
-            && warning.guest == Some(DESKTOP)
-            && self.storage_host().is_some_and(|host| {
-                self.diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(host), warning.at)
-            });
-
-        has_trouble
-            || has_harm
-            || foretells
-            || is_at_risk
-            || lacks_its_server
-            || self.reminds_of_repair(warning)
+        has_trouble || has_harm || exceptions::for_warning(self, warning).is_some()
     }
 
-    /// Whether a person has asked for the host of a warning or started a guest there, and that
-    /// request still lasts, or a use has kept the host on since.
-    fn follows_start_by_person(&self, warning: &Warning) -> bool {
-        let Some(host) = warning.host else { return false };
-        let is_during =
-            |period: &Period| widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at);
-        let starts = self.diary.guest_starts.iter().filter(|(other, _)| *other == host);
-        let mut requests =
-            starts.map(|(_, at)| *at..*at + LEASE).chain(periods_of(&self.diary.by_hand, host));
-
-        let is_used = periods_of(&self.diary.wanted, host).any(|used| is_during(&used));
-        let up = self.diary.times_up(Subject::Host(host)).find(|up| up.contains(&warning.at));
-        requests.any(|request| {
-            let is_on_since = up.as_ref().is_some_and(|up| up.start < request.end);
-            is_during(&request) || (is_used && is_on_since && request.start < warning.at)
+    /// The troubles that `warning` may be about, whenever they happened.
+    pub fn troubles_behind(&self, warning: &Warning) -> impl Iterator<Item = &Trouble> {
+        self.diary.troubles.iter().filter(|trouble| {
+            let concerns_quorum = self.home.shape == Shape::Stock
+                && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
+            trouble.cause != Cause::Restart
+                && (concerns_quorum || self.diary.is_about(warning, trouble.subject))
         })
-    }
-
-    /// Whether it reminds the owner of the drain for a long repair.
-    fn reminds_of_repair(&self, warning: &Warning) -> bool {
-        let Some(host) = warning.host else { return false };
-        warning.code == "drained_long"
-            && periods_of(&self.diary.repairs, host).any(|repair| repair.contains(&warning.at))
     }
 
     /// Whether the defect of a host that a warning was about is still there at this time.
