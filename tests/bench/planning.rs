@@ -45,6 +45,8 @@ const EMPTYING_TURNS: u32 = 60;
 const RULED_GUESTS: [usize; 2] = [900, 9_000];
 /// Storages with a server in the cluster. Each has one guest and one backup job.
 const SERVED_STORAGES: [usize; 3] = [4, 10, 40];
+/// Guests whose configurations are not read yet, and served storages with a job for all of them each.
+const FIRST_POLLS: [(usize, usize); 4] = [(100, 10), (100, 40), (400, 10), (400, 40)];
 /// For ten minutes after its start the service powers nothing off.
 const SETTLED: Duration = Duration::from_secs(700);
 
@@ -89,7 +91,14 @@ fn main() {
         times
     });
 
+    let first_polls = FIRST_POLLS.map(|(guests, storages)| {
+        let poll = figure(block_on_local(first_poll(guests, storages)));
+        eprintln!("a first poll with {guests} guests, and {storages} storages and jobs: {poll} ms");
+        serde_json::json!({ "guests": guests, "storages": storages, "poll_ms": poll })
+    });
+
     let growth = serde_json::json!({
+        "first_polls": first_polls,
         "served": served,
         "pool_plan_ms": pool,
         "points": points, "exponent": shown, "emptying": emptying, "exponent_with_rules": with_rules,
@@ -242,30 +251,54 @@ async fn pool(hosts: usize, guests: usize) -> Duration {
     planned(service, &policy, &clock, guests).await
 }
 
-/// The mean times of a turn and of the service's answers, while host2 and a VM on it serve the disks
-/// of the guests of host3.
-async fn with_servers(storages: usize) -> serde_json::Value {
-    let hosts = "hosts:
+/// A cluster in which host2 and a VM on it serve the disks of the guests of host3. Each storage has
+/// a backup job, and `selection` says which guests the job of that number covers.
+fn served_world(guests: usize, storages: usize, selection: fn(usize) -> String) -> String {
+    let mut text = "hosts:
   - { name: host1, always_on: true, votes: 3 }
   - { name: host2, mac: 'a8:a1:59:00:00:02' }
-  - { name: host3, mac: 'a8:a1:59:00:00:03', memory_gib: 4096 }";
-    let mut served = "storages:\n  - { name: local-lvm, kind: lvmthin }\n".to_owned();
-    let mut guests = "guests:\n  - { vmid: 100, kind: vm, host: host2, disks: [] }\n".to_owned();
-    let mut jobs = "backups:\n".to_owned();
+  - { name: host3, mac: 'a8:a1:59:00:00:03', memory_gib: 4096 }
+storages:
+  - { name: local-lvm, kind: lvmthin }\n"
+        .to_owned();
     for number in 0..storages {
-        let vmid = 101 + number;
         let server = if number % 2 == 0 { "served_by: host2" } else { "served_by_guest: 100" };
         let _written =
-            writeln!(served, "  - {{ name: s{number}, kind: nfs, shared: true, {server} }}");
-        let _written = writeln!(
-            guests,
-            "  - {{ vmid: {vmid}, kind: vm, host: host3, disks: [{{ storage: s{number} }}] }}"
-        );
-        let _written =
-            writeln!(jobs, "  - {{ schedule: '03:00', storage: s{number}, vmid: '{vmid}' }}");
+            writeln!(text, "  - {{ name: s{number}, kind: nfs, shared: true, {server} }}");
     }
 
-    let world = format!("{hosts}\n{served}{guests}{jobs}");
+    text += "guests:\n  - { vmid: 100, kind: vm, host: host2, disks: [] }\n";
+    for number in 0..guests {
+        let (vmid, storage) = (101 + number, number % storages);
+        let _written = writeln!(
+            text,
+            "  - {{ vmid: {vmid}, kind: vm, host: host3, disks: [{{ storage: s{storage} }}] }}"
+        );
+    }
+
+    text += "backups:\n";
+    for number in 0..storages {
+        let guests = selection(number);
+        let _written = writeln!(text, "  - {{ schedule: '03:00', storage: s{number}, {guests} }}");
+    }
+    text
+}
+
+/// The longest of the first polls, in which the storages and jobs are known before the guests are.
+async fn first_poll(guests: usize, storages: usize) -> Duration {
+    let world = served_world(guests, storages, |_| "all: 1".to_owned());
+    let (mut service, mut inbox, _) = service_of(&world, &policy(3, 0));
+
+    let mut longest = Duration::ZERO;
+    for _ in 0..FIRST {
+        longest = longest.max(rounds(&mut service, std::mem::take(&mut inbox), 1).await);
+    }
+    longest
+}
+
+/// The mean times of a turn and of the service's answers, with one guest for each storage and job.
+async fn with_servers(storages: usize) -> serde_json::Value {
+    let world = served_world(storages, storages, |number| format!("vmid: '{}'", 101 + number));
     let policy = policy(3, 0);
     let (mut service, inbox, _) = service_of(&world, &policy);
     // Enough to read what the guests are.

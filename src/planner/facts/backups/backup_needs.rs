@@ -18,16 +18,9 @@ const GUEST_STARTS_IN: Duration = Duration::from_mins(5);
 /// PVE's start-up is to end this long before a job.
 const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 
-/// The guests that serve a storage which `job` uses.
+/// The guests that serve a storage which `job` uses, or may use.
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
-    // The configurations on a sleeping host cannot be read, so any guest that went to sleep beside
-    // the server may have a disk there.
-    let is_likely = |edge: &&Edge| {
-        let should_run = edge.guest().is_some_and(|vmid| facts.ledger.guest(vmid).should_run());
-        edge.is_certain || (!edge.joins_hosts() && should_run)
-    };
-
-    let edges = facts.graph.edges_of_job(job).iter().filter(is_likely);
+    let edges = facts.graph.edges_of_job(job).iter();
     let servers: BTreeSet<Vmid> = edges.filter_map(Edge::serving_guest).collect();
     servers.into_iter().filter_map(|vmid| facts.guest(vmid)).collect()
 }

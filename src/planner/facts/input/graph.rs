@@ -10,6 +10,7 @@
 
 mod build;
 mod edge;
+mod possible;
 mod providers;
 mod reach;
 #[cfg(test)]

@@ -196,12 +196,6 @@ impl<'a> StorageLinks<'a> {
         }
     }
 
-    /// Whether PVE lists `storage` for `host`, or that host has mounted it.
-    pub(super) fn is_on(&self, storage: &str, host: &HostName) -> bool {
-        self.seen.storages.iter().any(|listed| listed.name == storage && listed.host == *host)
-            || self.hosts_that_mount(storage).any(|other| other == host)
-    }
-
     fn mounts_of<'s>(&'s self, storage: &str) -> impl Iterator<Item = HostMount<'a>> + use<'a, 's> {
         self.mounts.get(storage).into_iter().flatten().copied()
     }

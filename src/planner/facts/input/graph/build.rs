@@ -8,6 +8,7 @@ use spot_model::{Answer, BackupJob, HostName, Observation, Question, Tier, Vmid}
 use spot_policy::{GuestTraits, NeededGuest, Policy};
 
 use super::edge::{Edge, Kind, User};
+use super::possible::{Offer, PossibleServers, Users};
 use super::providers::{Candidate, Providers, UnknownNeed};
 use crate::facts::input::guest_storages::GuestStorages;
 use crate::facts::input::identity::{Bearer, macs_of};
@@ -58,6 +59,8 @@ pub(super) struct Builder<'a> {
     servers: BTreeMap<&'a str, Servers<'a>>,
     /// Each storage of a host or machine with the other hosts on which it works while that is on.
     served: BTreeSet<(&'a str, &'a HostName)>,
+    /// For each guest whose configuration is unknown.
+    possible: BTreeMap<Vmid, Vec<Offer<'a>>>,
 }
 
 impl<'a> Builder<'a> {
@@ -96,7 +99,10 @@ impl<'a> Builder<'a> {
             .collect();
 
         let served = links.all_served().map(|(_, storage)| (storage.name.as_str(), storage.host));
-        Builder { policy, seen, ledger, links, guests, servers, served: served.collect() }
+        let served = served.collect();
+        let possible = BTreeMap::new();
+        let builder = Builder { policy, seen, ledger, links, guests, servers, served, possible };
+        Builder { possible: builder.possible_servers(), ..builder }
     }
 
     pub fn build(self) -> Found {
@@ -210,7 +216,9 @@ impl<'a> Builder<'a> {
     fn add_storages(&self, need: Need<'_>, vmid: Vmid, found: &mut Found) {
         let Some(known) = self.links.of_guest(vmid) else {
             let possible = Need { kind: Kind::Disk, is_certain: false, ..need };
-            found.edges.extend(self.possible_edges(possible, vmid));
+            found
+                .edges
+                .extend(self.possible[&vmid].iter().map(|offer| self.guess(possible, offer)));
             return;
         };
 
@@ -255,40 +263,54 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// One edge to each server that a guest with an unknown configuration may need.
-    fn possible_edges(&self, need: Need<'_>, vmid: Vmid) -> Vec<Edge> {
-        let mut edges: Vec<Edge> = Vec::new();
-        for storage in self.servers.keys().filter(|storage| self.may_use(vmid, storage)) {
-            for server in self.servers_of(storage) {
-                let is_reachable = match &server {
-                    Server::Host(_) => self.served.contains(&(*storage, need.from)),
-                    Server::Guest(other) => *other != vmid && self.links.is_on(storage, need.from),
+    /// The edge to a server that a guest with an unknown configuration may need.
+    fn guess(&self, need: Need<'_>, offer: &Offer<'_>) -> Edge {
+        self.edge(Need { storage: Some(offer.storage), ..need }, offer.server.clone())
+    }
+
+    fn possible_servers(&self) -> BTreeMap<Vmid, Vec<Offer<'a>>> {
+        let Builder { seen, ledger, links, .. } = *self;
+        let unknown: Vec<Vmid> =
+            seen.guests.keys().copied().filter(|vmid| links.of_guest(*vmid).is_none()).collect();
+        let hosts: BTreeSet<&HostName> =
+            unknown.iter().map(|vmid| &seen.guests[vmid].host).collect();
+        if hosts.is_empty() {
+            return BTreeMap::new();
+        }
+
+        let listed: BTreeSet<_> =
+            seen.storages.iter().map(|listed| (listed.name.as_str(), &listed.host)).collect();
+        let mut possible = PossibleServers::default();
+        for storage in self.servers.keys().copied() {
+            let users = self.possible_users(storage);
+            for host in hosts.iter().copied() {
+                let is_on_host = listed.contains(&(storage, host))
+                    || links.hosts_that_mount(storage).any(|other| other == host);
+                let is_reachable = |server: &Server| match server {
+                    Server::Host(_) => self.served.contains(&(storage, host)),
+                    Server::Guest(_) => is_on_host,
                 };
-                if is_reachable && edges.iter().all(|edge| edge.server != server) {
-                    edges.push(self.edge(Need { storage: Some(storage), ..need }, server));
+                for server in self.servers_of(storage).filter(is_reachable) {
+                    possible.add(host, Offer { storage, server }, users);
                 }
             }
         }
-        edges
+
+        unknown.into_iter().map(|vmid| (vmid, possible.of_guest(seen, ledger, vmid))).collect()
     }
 
-    /// Whether a guest whose configuration is unknown may use `storage`. One that was read before,
-    /// as before a restart of `spot`, uses only what the journal has.
-    fn may_use(&self, vmid: Vmid, storage: &str) -> bool {
-        let Builder { seen, ledger, .. } = *self;
-        // The journal has the network cards of every guest whose configuration was ever read.
-        let was_never_read = ledger.guest(vmid).macs.is_empty();
-        let is_unreadable = seen.gap(&Question::Guest(vmid)).is_some();
-        let has_used_it =
-            ledger.start_needs.get(&vmid).is_some_and(|needs| needs.storages.contains(storage));
-
-        let config = seen.storage_configs().and_then(|configs| configs.get(storage));
+    fn possible_users(&self, storage: &str) -> Users {
+        let config = self.seen.storage_configs().and_then(|configs| configs.get(storage));
         let holds_disks = config.is_some_and(|config| config.content.holds_disks)
             || self.links.hosts_that_mount(storage).next().is_some();
 
-        has_used_it
-            || (self.servers[storage].is_declared_for_guests && !is_pbs(seen, storage))
-            || (holds_disks && (was_never_read || is_unreadable))
+        if self.servers[storage].is_declared_for_guests && !is_pbs(self.seen, storage) {
+            Users::Any
+        } else if holds_disks {
+            Users::Unread
+        } else {
+            Users::None
+        }
     }
 
     /// A command without a journal knows the jobs only from PVE.
@@ -350,16 +372,24 @@ impl<'a> Builder<'a> {
                 }
             }
 
+            let mut guessed = BTreeSet::new();
             for vmid in self.links.covered_on(job, from) {
                 let reader = User::Reader(vmid);
                 match self.links.read_for(job, vmid) {
                     Some(read) => {
                         edges.extend(read.into_iter().flat_map(|name| to_servers(reader, name)))
                     }
-                    None => {
+                    // The configurations on a sleeping host cannot be read, so any guest that went
+                    // to sleep beside a server may have a disk there.
+                    None if self.ledger.guest(vmid).should_run() => {
                         let possible = Need { is_certain: false, ..need(reader, None) };
-                        edges.extend(self.possible_edges(possible, vmid));
+                        let beside = self.possible[&vmid].iter().filter(|offer| {
+                            matches!(offer.server, Server::Guest(server)
+                                if self.seen.guests[&server].host == *from && guessed.insert(server))
+                        });
+                        edges.extend(beside.map(|offer| self.guess(possible, offer)));
                     }
+                    None => {}
                 }
             }
         }
