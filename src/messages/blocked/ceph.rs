@@ -20,8 +20,8 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "ceph/domain",
-        "Ceph may keep several copies on {host}, because the rule of pool {pool} chooses OSDs",
-        "give the pool a CRUSH rule whose failure domain is host; `ceph osd crush rule dump` shows the rules",
+        "Ceph may keep several copies on {host}, because the rule of pool {pool} does not choose a different host for each",
+        "give the pool a CRUSH rule with the failure domain host and a single `step emit`; `ceph osd crush rule dump` shows the rules",
     ),
     (
         "ceph/daemon",

@@ -176,7 +176,7 @@ impl ApiJob<'_> {
         layout
     }
 
-    /// The name of a pool whose rule chooses OSDs instead of hosts.
+    /// The name of a pool whose rule can put several copies on one host.
     async fn pool_by_osd(&mut self, to: &HostName, node: &str) -> Result<Option<String>, String> {
         let client = &self.context.client;
         let pools = self.at(to, client.ceph_pools(to, node)).await?;
