@@ -8,6 +8,8 @@ use std::path::Path;
 
 use tempfile::NamedTempFile;
 
+const DRAFT_PREFIX: &str = ".tmp";
+
 /// Creates the directory and those above it. One that exists keeps its mode.
 pub fn create_directory(path: &Path) -> io::Result<()> {
     DirBuilder::new().recursive(true).mode(0o700).create(path)
@@ -25,6 +27,17 @@ pub fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
     draft.complete()
 }
 
+/// Deletes the drafts that a kill has left in a directory to which nobody else is writing.
+pub fn remove_drafts(directory: &Path) -> io::Result<()> {
+    for entry in std::fs::read_dir(directory)? {
+        let entry = entry?;
+        if entry.file_name().to_string_lossy().starts_with(DRAFT_PREFIX) {
+            std::fs::remove_file(entry.path())?;
+        }
+    }
+    Ok(())
+}
+
 /// A hidden file that gets its name only when it is complete, and is deleted otherwise.
 pub struct Draft<'a> {
     file: NamedTempFile,
@@ -33,7 +46,10 @@ pub struct Draft<'a> {
 
 impl<'a> Draft<'a> {
     pub fn of(destination: &'a Path) -> io::Result<Draft<'a>> {
-        let file = NamedTempFile::new_in(destination.parent().unwrap_or(destination))?;
+        let file = NamedTempFile::with_prefix_in(
+            DRAFT_PREFIX,
+            destination.parent().unwrap_or(destination),
+        )?;
         Ok(Draft { file, destination })
     }
 

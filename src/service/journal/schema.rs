@@ -97,7 +97,7 @@ impl Journal {
     }
 
     /// Copies the journal and the cached policy before the first write to them. The owner goes back
-    /// by copying them over the originals, so a copy is either complete and current, or absent.
+    /// by copying them over the originals, so a converted journal has a complete and current copy.
     fn keep_a_copy(&self) -> Result<(), JournalError> {
         self.check_integrity()?;
 
@@ -111,6 +111,7 @@ impl Journal {
         if copy.exists() {
             fs::remove_file(&copy).map_err(unwritable)?;
         }
+        state_files::remove_drafts(&folder).map_err(unwritable)?;
 
         let policy = journal.with_file_name("policies.json");
         if policy.exists() {

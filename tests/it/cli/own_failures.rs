@@ -284,6 +284,7 @@ fn an_upgrade_on_a_full_disk_leaves_no_copy_that_would_erase_the_journal() {
     let released = fs::read(spot_testkit::root().join("tests/journals/10/journal.db")).unwrap();
     let copies = concat!("state/before-", env!("CARGO_PKG_VERSION"));
     home.write(&format!("{copies}/journal.db"), "the copy of an earlier upgrade");
+    home.write(&format!("{copies}/.tmpAbC123"), "half a copy, which a kill has left");
     fs::write(home.path("state/journal.db"), &released).unwrap();
 
     let (code, said) = on_a_full_disk(&home, 128, "run");
@@ -292,4 +293,32 @@ fn an_upgrade_on_a_full_disk_leaves_no_copy_that_would_erase_the_journal() {
     let left: Vec<_> = fs::read_dir(home.path(copies)).unwrap().collect();
     assert!(left.is_empty(), "{left:?}");
     assert!(fs::read(home.path("state/journal.db")).unwrap() == released, "it has changed");
+}
+
+#[test]
+fn going_back_restores_the_copy_only_over_a_converted_journal() {
+    let manual = fs::read_to_string(spot_testkit::root().join("docs/install.md")).unwrap();
+    let (_, commands) = manual.split_once("cd /var/lib/spot && ").unwrap();
+    let (commands, _) = commands.split_once("systemctl").unwrap();
+    let spot = format!("{} --config ../spot.yaml history", env!("CARGO_BIN_EXE_spot"));
+    let commands = commands.replace("spot history", &spot);
+
+    let home = Home::new();
+    let service = home.service();
+    service.signal("TERM");
+    assert_eq!(service.ends().0, 0);
+    home.write("state/before-VERSION/journal.db", "the copy");
+    let journal = home.path("state/journal.db");
+    let is_restored = || {
+        let mut shell = std::process::Command::new("sh");
+        shell.args(["-c", &commands]).current_dir(home.path("state")).status().unwrap();
+        fs::read(&journal).unwrap() == b"the copy"
+    };
+
+    assert!(!is_restored(), "this version can read the journal");
+
+    let converted = rusqlite::Connection::open(&journal).unwrap();
+    converted.pragma_update(None, "user_version", 999).unwrap();
+    drop(converted);
+    assert!(is_restored());
 }
