@@ -1,8 +1,9 @@
 //! Who serves the storages, and how `spot` knows.
 
-use spot_model::{Observation, Question};
+use spot_model::{Observation, Question, Tier};
+use spot_planner::facts::input::host_mounts;
 use spot_planner::facts::input::server_lookups::lookups;
-use spot_planner::facts::input::storage_servers::{StorageServers, is_on_network};
+use spot_planner::facts::input::storage_servers::{StorageServers, host_of, is_on_network};
 use spot_planner::ledger::Ledger;
 use spot_policy::Policy;
 use spot_pve::PveBackend;
@@ -87,5 +88,27 @@ pub(super) fn servers(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mu
     }
     for sentence in sentences {
         results.good(sentence);
+    }
+
+    let seen = &doctor.seen;
+    for (host, mount) in host_mounts::all(seen, &doctor.ledger) {
+        let mut storages = host_mounts::storages_on(seen, host, mount);
+        let Some((storage, _)) = storages.find(|(_, config)| !config.disabled) else { continue };
+        let may_sleep = |server| policy.host(server).is_some_and(|host| host.tier != Tier::Low);
+        let mut hosts = servers.of(&mount.source).filter_map(|found| host_of(seen, &found.server));
+
+        if let Some(server) = hosts.find(|server| *server != host && may_sleep(server)) {
+            let source = &mount.source;
+            results.warning(
+                format!(
+                    "storage {storage} keeps {server} on whenever {host} is on: it is a directory on \
+                     the mount of {source}, and PVE hangs if the server of such a mount is off"
+                ),
+                format!(
+                    "add {source} as an NFS or SMB/CIFS storage in PVE instead of mounting it. PVE \
+                     then checks the connection first, and {server} can sleep"
+                ),
+            );
+        }
     }
 }

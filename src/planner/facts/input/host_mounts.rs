@@ -2,12 +2,12 @@
 //!
 //! Each counts as a storage with the name of its source, like `nas:/tank/films`. PVE neither checks
 //! such a mount before it is touched nor mounts it again, so its server is needed whenever its host
-//! is on. An automount is the exception, if PVE shows what it is for.
+//! is on. An automount is the exception, if only guests' mount points or disabled storages lie on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use spot_model::{HostName, NetworkMount, Observation};
+use spot_model::{HostName, NetworkMount, Observation, StorageConfig};
 
 use crate::ledger::Ledger;
 
@@ -41,6 +41,19 @@ pub fn all<'a>(
 ) -> impl Iterator<Item = (&'a HostName, &'a NetworkMount)> {
     let hosts = seen.hosts.keys();
     hosts.flat_map(|host| of_host(seen, ledger, host).map(move |mount| (host, mount)))
+}
+
+/// The storages of `host` whose directories lie on `mount`. pvestatd touches an enabled one every ten
+/// seconds, and hangs if the server of a hard mount is off.
+pub fn storages_on<'a>(
+    seen: &'a Observation,
+    host: &HostName,
+    mount: &NetworkMount,
+) -> impl Iterator<Item = (&'a String, &'a StorageConfig)> {
+    seen.storage_configs().into_iter().flatten().filter(|(_, config)| {
+        let lies_on_it = |path: &String| Path::new(path).starts_with(&mount.path);
+        config.is_for(host) && config.path.as_ref().is_some_and(lies_on_it)
+    })
 }
 
 /// The network mounts of a host: those of its storages, and its own. Each is known by the name of

@@ -99,20 +99,17 @@ impl<'a> StorageLinks<'a> {
         links
     }
 
-    /// Whether systemd mounts a share again whenever it is used, and PVE shows what it is for.
+    /// Whether systemd mounts a share again whenever it is used, and PVE shows what it is for
+    /// without touching it all the time.
     fn is_used_on_demand(&self, seen: &Observation, host: &HostName, mount: &NetworkMount) -> bool {
-        let source = mount.source.as_str();
-        let has_storage = || {
-            let configs = seen.storage_configs().into_iter().flat_map(BTreeMap::values);
-            let paths =
-                configs.filter(|config| config.is_for(host)).flat_map(|config| &config.path);
-            paths.flat_map(|path| self.mounts_under(host, path)).any(|under| under == source)
-        };
+        let storages = || host_mounts::storages_on(seen, host, mount);
         let has_guest = || {
             let mut guests = seen.guests_on(host).filter_map(|(vmid, _)| self.of_guest(*vmid));
-            guests.any(|storages| storages.in_use.contains(source))
+            guests.any(|storages| storages.in_use.contains(mount.source.as_str()))
         };
-        mount.is_automount && (has_storage() || has_guest())
+        mount.is_automount
+            && storages().all(|(_, config)| config.disabled)
+            && (storages().next().is_some() || has_guest())
     }
 
     /// A storage of `server` on each host that has it. `listed` is what PVE lists of it.
