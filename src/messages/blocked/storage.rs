@@ -15,7 +15,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "storage_lost/undone",
-        "storage {storage} became inactive on {on} just after spot had stopped {stopped}. A running guest uses it, so spot undoes that sleep. If the storage then returns, that host and all its guests stay on while it is in use",
+        "storage {storage} became inactive on {on} just after spot had stopped {stopped}. A guest or a backup needs it, so spot undoes that sleep. If the storage then returns, that host and all its guests stay on while it is in use",
         "{fix}",
     ),
     (

@@ -306,9 +306,11 @@ fn is_reliable(seen: &Observation, ledger: &Ledger, listed: &ObservedStorage) ->
         && !ledger.is_leaving(&listed.host)
 }
 
+/// The policy implies a server by waking a machine for the backups to a storage.
 fn is_in_policy(facts: &Facts<'_>, storage: &str) -> bool {
-    let mut backups = facts.policy.rules().iter().filter_map(|rule| rule.for_backups.as_ref());
-    facts.storage_servers.has_server(storage) || backups.any(|wanted| wanted.storage == storage)
+    let mut machines = facts.seen.machines.keys();
+    facts.storage_servers.has_server(storage)
+        || machines.any(|machine| facts.policy.is_on_for_backups(machine, storage))
 }
 
 /// Whether `storage` is an enabled network storage without a known server.
