@@ -47,6 +47,9 @@ pub struct BackupJob {
     /// [`BackupDefaults`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_storage: bool,
+    /// The storage on which the backup of a VM keeps what the VM overwrites meanwhile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fleecing: Option<String>,
 }
 
 /// What a host's `/etc/vzdump.conf` sets for the jobs that do not set it themselves.

@@ -573,6 +573,7 @@ impl<'a> ApiJob<'a> {
                 stops_guests: job.stops_guests,
                 inherits_mode: job.inherits_mode,
                 inherits_storage: job.inherits_storage,
+                fleecing: job.fleecing,
             })
         };
 

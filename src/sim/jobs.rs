@@ -13,7 +13,7 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Map, Value, json};
 use spot_model::calendar_event::CalendarEvent;
-use spot_model::{HostName, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 
 use super::interruptions::BackupMode;
 use super::world::{QueuedEvent, World};
@@ -67,6 +67,11 @@ impl Job {
 
     pub fn next_run(&self, now: Timestamp) -> Option<Timestamp> {
         self.schedule.as_ref()?.next_after(now, &self.zone)
+    }
+
+    /// The storage for fleecing, if the job has one.
+    fn fleecing(&self) -> Option<&str> {
+        self.entry.get("fleecing").filter(|option| option["enabled"] == 1)?["storage"].as_str()
     }
 
     pub fn text(&self, key: &str) -> Option<&str> {
@@ -226,7 +231,12 @@ impl World {
             return self.backup_fails(host, "dumpdir does not exist");
         }
 
-        match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
+        let has_vm = guests
+            .iter()
+            .filter_map(|vmid| self.guests.get(vmid))
+            .any(|guest| guest.kind == GuestKind::Vm && !guest.template);
+        let fleecing = job.fleecing().filter(|_| has_vm).and_then(|name| self.storages.get(name));
+        match storage.iter().chain(fleecing).find(|storage| !self.storage_active(storage, host)) {
             None if guest_count == 0 => self.back_up(host, guests, mode, Duration::ZERO),
             None => {
                 let server = storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());

@@ -317,6 +317,9 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
     } else {
         entry["dumpdir"] = "/mnt/backups".into();
     }
+    if let Some(storage) = &job.fleecing {
+        entry["fleecing"] = json!({ "enabled": 1, "storage": names(NameKind::Storage, storage) });
+    }
     if job.repeats {
         entry["repeat-missed"] = 1.into();
     }

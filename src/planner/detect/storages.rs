@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{HostName, ReportedStatus};
+use spot_model::{HostName, ReportedStatus, Vmid};
 
+use crate::facts::Facts;
 use crate::facts::input::storage_servers::{INACTIVE_WITHIN, Server, is_on_network};
-use crate::facts::{Facts, Guest};
 use crate::ledger::{Entry, Experience, LeaveCause, Presence, ServerRecord, StartNeeds};
 
 /// A host that is woken again has this long to bring a storage back.
@@ -18,7 +18,7 @@ pub(super) fn learned(facts: &Facts<'_>) -> Vec<Entry> {
         return Vec::new();
     }
 
-    let needs = facts.guests().filter_map(|guest| changed_needs(facts, guest));
+    let needs = facts.seen.guests.keys().filter_map(|vmid| changed_needs(facts, *vmid));
     let wrong_clues = facts
         .storage_servers
         .iter()
@@ -38,21 +38,23 @@ fn judged(storage: &str, server: &Server, experience: Experience) -> Entry {
     Entry::ServerJudged { storage: storage.to_owned(), server: server.clone(), experience }
 }
 
-fn changed_needs(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Entry> {
-    let config = facts.seen.guest_facts(guest.vmid)?;
+/// Templates have needs too, for their backups.
+fn changed_needs(facts: &Facts<'_>, guest: Vmid) -> Option<Entry> {
+    let config = facts.seen.guest_facts(guest)?;
     let is_remote = |storage: &&str| {
         is_on_network(facts.seen, storage)
             || facts.storage_servers.has_server(storage)
             || facts.links.hosts_that_mount(storage).next().is_some()
     };
 
-    let storages = facts.storages_of(guest)?.for_start.iter().copied().filter(is_remote);
+    let storages = facts.links.of_guest(guest)?.for_start.iter().copied().filter(is_remote);
     let mut needs = StartNeeds { storages: storages.map(str::to_owned).collect(), onboot: false };
+    let rule = facts.guest(guest).and_then(|guest| guest.rule);
     needs.onboot = config.onboot
-        && (!needs.storages.is_empty() || guest.rule.is_some_and(|rule| !rule.needs.is_empty()));
+        && (!needs.storages.is_empty() || rule.is_some_and(|rule| !rule.needs.is_empty()));
 
-    let known = facts.ledger.start_needs.get(&guest.vmid).cloned().unwrap_or_default();
-    (needs != known).then_some(Entry::GuestNeeds { guest: guest.vmid, needs })
+    let known = facts.ledger.start_needs.get(&guest).cloned().unwrap_or_default();
+    (needs != known).then_some(Entry::GuestNeeds { guest, needs })
 }
 
 /// Whether a host that sends reports has `storage` active.

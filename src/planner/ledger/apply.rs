@@ -257,7 +257,12 @@ impl Ledger {
                     since: at,
                 })
             }
-            Entry::TemplatesSeen { templates } => self.templates.clone_from(templates),
+            Entry::TemplatesSeen { templates } => {
+                for deleted in self.templates.difference(templates) {
+                    self.start_needs.remove(deleted);
+                }
+                self.templates.clone_from(templates);
+            }
             Entry::InventorySeen { inventory, .. } => self.inventory_seen(inventory),
             Entry::ConfigVersion { version } => self.config_version_seen(at, *version),
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),

@@ -401,6 +401,7 @@ mod tests {
             stops_guests: false,
             inherits_mode: false,
             inherits_storage: false,
+            fleecing: None,
             id: id.into(),
             storage: Some(storage.into()),
             schedule: String::new(),

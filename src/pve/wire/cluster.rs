@@ -226,6 +226,21 @@ pub struct BackupEntry {
     pub stops_guests: bool,
     pub inherits_mode: bool,
     pub inherits_storage: bool,
+    pub fleecing: Option<String>,
+}
+
+/// The storage of a job's `fleecing`, if that is enabled. PVE lists the option as an object, or as
+/// it stands in the job: `enabled=1,storage=local-zfs`.
+fn fleecing_storage(option: &serde_json::Value) -> Option<String> {
+    let value_of = |wanted: &str| match option {
+        serde_json::Value::String(line) => line.split(',').find_map(|part| {
+            let (key, value) = part.split_once('=').unwrap_or(("enabled", part));
+            (key == wanted).then(|| value.to_owned())
+        }),
+        object => Some(object.get(wanted)?.to_string().trim_matches('"').to_owned()),
+    };
+    let is_enabled = matches!(value_of("enabled")?.as_str(), "1" | "true" | "yes" | "on");
+    value_of("storage").filter(|_| is_enabled)
 }
 
 pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
@@ -257,6 +272,8 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         exclude: Option<String>,
         #[serde(default, deserialize_with = "text")]
         pool: Option<String>,
+        #[serde(default)]
+        fleecing: serde_json::Value,
     }
 
     // Entries that are not numbers match no guest.
@@ -272,6 +289,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
     let job = |entry: Entry| {
         Ok(BackupEntry {
             whose: whose(&entry),
+            fleecing: fleecing_storage(&entry.fleecing),
             id: entry.id.ok_or("a backup job without an id")?,
             inherits_storage: entry.storage.is_none() && entry.dumpdir.is_none(),
             storage: entry.storage.or(entry.dumpdir),
@@ -673,6 +691,23 @@ mod tests {
 
         assert_eq!(servers[0], ["10.9.0.30", "fd00::30"]);
         assert_eq!(servers[1], ["10.9.0.31", "mon2.lan", "10.9.0.33"]);
+    }
+
+    #[test]
+    fn a_job_has_a_storage_for_fleecing_only_if_that_is_enabled() {
+        for (option, expected) in [
+            (r#"{"enabled":"1","storage":"fast"}"#, Some("fast")),
+            (r#"{"enabled":1,"storage":"fast"}"#, Some("fast")),
+            (r#""enabled=1,storage=fast""#, Some("fast")),
+            (r#""1,storage=fast""#, Some("fast")),
+            (r#"{"enabled":"0","storage":"fast"}"#, None),
+            (r#""storage=fast""#, None),
+            ("null", None),
+        ] {
+            let body = format!(r#"{{"data":[{{"id":"nightly","fleecing":{option}}}]}}"#);
+            let jobs = backup_jobs(body.as_bytes()).unwrap();
+            assert_eq!(jobs[0].fleecing.as_deref(), expected, "{option}");
+        }
     }
 
     #[test]

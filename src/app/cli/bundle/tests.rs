@@ -185,6 +185,7 @@ fn journal(at: Timestamp) -> Vec<Entry> {
                 stops_guests: false,
                 inherits_mode: false,
                 inherits_storage: false,
+                fleecing: None,
                 id: "backup-hunter2".into(),
                 storage: Some("secret-storage".into()),
                 schedule: "sat 02:30".into(),

@@ -1,9 +1,9 @@
 //! Which storages does a backup job need? Its target, and those of the volumes that it backs up, on
-//! every host on which PVE starts its task.
+//! every host on which PVE starts its task. Templates are backed up like stopped guests.
 
 use std::collections::BTreeSet;
 
-use spot_model::{BackupJob, BackupSelection, HostName, Vmid};
+use spot_model::{BackupJob, BackupSelection, GuestKind, HostName, Vmid};
 
 use super::storage_links::StorageLinks;
 
@@ -12,9 +12,7 @@ impl<'a> StorageLinks<'a> {
     pub fn covered_on(&self, job: &BackupJob, host: &HostName) -> impl Iterator<Item = Vmid> {
         self.seen
             .guests_on(host)
-            .filter(|(vmid, guest)| {
-                !guest.template && job.covers(&guest.host, **vmid, guest.pool.as_deref())
-            })
+            .filter(|(vmid, guest)| job.covers(&guest.host, **vmid, guest.pool.as_deref()))
             .map(|(vmid, _)| *vmid)
     }
 
@@ -30,7 +28,7 @@ impl<'a> StorageLinks<'a> {
             .filter(move |host| is_for_all || self.covered_on(job, host).next().is_some())
     }
 
-    /// The target of `job`, and the mounts of `host` on which it lies.
+    /// The target of `job`, the mounts of `host` on which it lies, and the storage for fleecing.
     pub fn written(&self, job: &'a BackupJob, host: &HostName) -> Vec<&'a str> {
         let target = job.storage.as_deref().filter(|target| self.is_available_to(target, host));
         let Some(target) = target else { return Vec::new() };
@@ -39,6 +37,16 @@ impl<'a> StorageLinks<'a> {
         let directory = config.and_then(|config| config.path.as_deref()).unwrap_or(target);
         let mut storages = self.mounts_under(host, directory);
         storages.push(target);
+
+        let is_fleeced = |vmid: Vmid| {
+            let guest = &self.seen.guests[&vmid];
+            guest.kind == GuestKind::Vm && !guest.template
+        };
+        if let Some(fleecing) = &job.fleecing
+            && self.covered_on(job, host).any(is_fleeced)
+        {
+            storages.push(fleecing);
+        }
         storages
     }
 

@@ -33,7 +33,7 @@ pub enum BackupNeed<'a> {
     /// The job covers these guests, which sleep with the host. PVE may repeat the run after the next
     /// boot, but not without this `late_server`.
     Guests { guests: Vec<Guest<'a>>, late_server: Option<String> },
-    /// A stopped guest on another host has a disk on this storage of the host.
+    /// A stopped guest or a template on another host has a disk on this storage of the host.
     Disk { storage: String, guest: Vmid, on: HostName },
 }
 
@@ -96,14 +96,16 @@ fn disks<'a>(ctx: &PlanContext<'a>, host: &HostName, job: &BackupJob) -> Vec<Bac
 
     let mut found = Vec::new();
     for edge in lost_with(ctx, host, job).filter(|edge| edge.joins_hosts()) {
-        let Some(guest) = guest_of(edge).filter(|guest| !runs(*guest)) else { continue };
+        let Some(guest) = edge.guest().filter(|_| !guest_of(edge).is_some_and(runs)) else {
+            continue;
+        };
         // A guest that should run on a host that is on is about to be started.
-        let is_due = guest.record.should_run()
-            && ctx.reasons(&edge.from).iter().any(|reason| reason.brings(guest.vmid));
+        let is_due = ctx.ledger.guest(guest).should_run()
+            && ctx.reasons(&edge.from).iter().any(|reason| reason.brings(guest));
 
         if !is_due && accounted_for.insert((&edge.from, edge.storage_name())) {
             let storage = edge.storage_name().to_owned();
-            found.push(BackupNeed::Disk { storage, guest: guest.vmid, on: edge.from.clone() });
+            found.push(BackupNeed::Disk { storage, guest, on: edge.from.clone() });
         }
     }
     found

@@ -52,9 +52,10 @@ pub fn ask(ctx: &PlanContext<'_>) {
 
     let has_mounts = host_mounts::all(ctx.seen, ctx.ledger).next().is_some();
     if has_mounts || configs.iter().any(|(name, config)| needs_watching(ctx, name, config)) {
-        let readable = ctx.guests().filter(|guest| ctx.seen.is_member(&guest.host));
-        for guest in readable.filter(|guest| guest.lock.is_none()) {
-            ctx.ask_every(Question::Guest(guest.vmid), GUESTS_READ_EVERY);
+        // Templates are among them, because backups read their disks.
+        let readable = ctx.seen.guests.iter().filter(|(_, guest)| ctx.seen.is_member(&guest.host));
+        for (vmid, _) in readable.filter(|(_, guest)| guest.lock.is_none()) {
+            ctx.ask_every(Question::Guest(*vmid), GUESTS_READ_EVERY);
         }
     }
 

@@ -156,7 +156,10 @@ fn missed_without(
     let describe = |need| {
         Some(match need {
             BackupNeed::Storage => {
-                let storage = job.storage.as_ref()?;
+                let is_served =
+                    |name: &&String| lost_with(ctx, host, job).any(|edge| edge.is_for(name));
+                let storage = job.storage.iter().chain(&job.fleecing).find(is_served);
+                let storage = storage.or(job.storage.as_ref())?;
                 blocked!(MACHINES, "backup_missed", host, job = id, time, storage)
             }
             BackupNeed::Guests { guests, late_server } => {
@@ -614,6 +617,7 @@ policies:
             stops_guests: false,
             inherits_mode: false,
             inherits_storage: false,
+            fleecing: None,
         };
         let night = at("02:00");
 

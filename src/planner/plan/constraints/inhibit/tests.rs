@@ -106,6 +106,7 @@ fn due(guest: u32, storage: &str) -> Answer {
         stops_guests: false,
         inherits_mode: false,
         inherits_storage: false,
+        fleecing: None,
         id: "nightly".into(),
         storage: Some(storage.into()),
         schedule: "20:20".into(),
