@@ -1,6 +1,7 @@
 //! What a host offers to the guests that move to it, beyond memory and storages.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
@@ -25,23 +26,31 @@ pub struct Equipment {
     /// The IP addresses of its interfaces. The ledger keeps only those that serve a storage.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub addresses: BTreeSet<String>,
-    /// Its NFS and CIFS mounts. The ledger keeps only those that are no storage of PVE.
+    /// Its NFS and CIFS mounts, and its iSCSI sessions. The ledger keeps only those that are no storage of PVE.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub mounts: BTreeSet<NetworkMount>,
 }
 
-/// A network file system that a host has mounted, or mounts when it boots.
+/// A network file system that a host has mounted, or mounts when it boots. An iSCSI session outside
+/// PVE's storages counts as one too.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct NetworkMount {
-    /// Its mount point.
+    /// Its mount point; empty for an iSCSI session.
     pub path: String,
-    /// `nas:/tank/films` or `//nas/films`.
+    /// `nas:/tank/films`, `//nas/films`, or the name of an iSCSI target.
     pub source: String,
     /// The address or name of its server.
     pub server: String,
     /// systemd mounts it whenever it is used (`x-systemd.automount`).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_automount: bool,
+}
+
+impl NetworkMount {
+    /// Whether `path` lies on it.
+    pub fn contains(&self, path: &str) -> bool {
+        !self.path.is_empty() && Path::new(path).starts_with(&self.path)
+    }
 }
 
 impl Equipment {

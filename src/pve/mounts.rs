@@ -1,4 +1,4 @@
-//! The NFS and CIFS mounts of a host, from its report.
+//! The NFS and CIFS mounts of a host and its own iSCSI sessions, from its report.
 //!
 //! `findmnt` shows what is mounted now. A mount that failed because its server was off is missing
 //! there, and so is an idle automount. Both still need that server, so fstab is read too.
@@ -27,7 +27,32 @@ pub fn read(report: &str) -> BTreeSet<NetworkMount> {
         mount.is_automount |= by_path.get(&mount.path).is_some_and(|known| known.is_automount);
         by_path.insert(mount.path.clone(), mount);
     }
-    by_path.into_values().collect()
+    by_path.into_values().chain(own_sessions(report, &lines)).collect()
+}
+
+/// The iSCSI sessions whose targets no storage of PVE names. PVE lists a pool or a volume group on
+/// such a LUN as a local storage.
+fn own_sessions(report: &str, about_storage: &[&str]) -> Vec<NetworkMount> {
+    let storages = command(about_storage, "cat /etc/pve/storage.cfg").unwrap_or_default();
+    let devices = section(report, "info about block devices").unwrap_or_default();
+    let sessions = command(&devices, "iscsiadm -m session").unwrap_or_default();
+
+    let is_of_pve = |target: &str| storages.split_whitespace().any(|word| word == target);
+    sessions.lines().filter_map(session).filter(|session| !is_of_pve(&session.source)).collect()
+}
+
+/// `tcp: [1] 192.168.1.30:3260,1 iqn.2005-10.org.example:pool (non-flash)`
+fn session(line: &str) -> Option<NetworkMount> {
+    let [_, _, portal, target, ..] = line.split_whitespace().collect::<Vec<_>>()[..] else {
+        return None;
+    };
+    let (address, _port) = portal.split_once(',')?.0.rsplit_once(':')?;
+    Some(NetworkMount {
+        path: String::new(),
+        source: target.to_owned(),
+        server: address.trim_matches(['[', ']']).to_owned(),
+        is_automount: false,
+    })
 }
 
 /// `nas:/tank/films /mnt/films nfs defaults 0 0`
@@ -125,6 +150,35 @@ TARGET            SOURCE             FSTYPE OPTIONS
                 "/mnt/music|//filer/My Music|filer",
                 "/mnt/my photos|//filer/My Photos|192.168.1.21",
                 "/mnt/ü5%|nas:/bü|nas",
+            ]
+        );
+    }
+
+    #[test]
+    fn an_iscsi_session_counts_unless_it_is_that_of_a_storage() {
+        let report = "\
+==== info about storage ====
+
+# cat /etc/pve/storage.cfg
+iscsi: san
+\tportal 192.168.1.30
+\ttarget iqn.2005-10.org.example:san
+
+==== info about block devices ====
+
+# iscsiadm -m session
+tcp: [1] 192.168.1.30:3260,1 iqn.2005-10.org.example:san (non-flash)
+tcp: [2] 192.168.1.30:3260,1 iqn.2005-10.org.example:pool (non-flash)
+tcp: [3] [fd00::30]:3260,1 iqn.2005-10.org.example:six (non-flash)
+iscsiadm: No active sessions.
+";
+        let found = read(report).into_iter().map(|mount| (mount.source, mount.server));
+
+        assert_eq!(
+            found.collect::<Vec<_>>(),
+            [
+                ("iqn.2005-10.org.example:pool".into(), "192.168.1.30".into()),
+                ("iqn.2005-10.org.example:six".into(), "fd00::30".into()),
             ]
         );
     }

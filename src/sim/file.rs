@@ -133,6 +133,9 @@ pub struct HostFile {
     /// The shares that it mounts by fstab.
     #[serde(default)]
     pub mounts: Vec<MountFile>,
+    /// The hosts and machines to whose iSCSI targets it logs in without PVE.
+    #[serde(default)]
+    pub iscsi_sessions: Vec<HostName>,
     /// SecureOn: packets without these six bytes at their end are ignored.
     #[serde(default)]
     pub wol_password: Option<String>,

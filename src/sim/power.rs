@@ -144,6 +144,7 @@ pub struct Host {
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
     pub(crate) mounts: Vec<crate::file::MountFile>,
+    pub(crate) iscsi_sessions: Vec<HostName>,
     /// The SecureOn password that a wake-up packet must end with.
     pub(crate) password: Option<[u8; 6]>,
     pub(crate) wol: CardSetting,
@@ -259,6 +260,7 @@ impl Host {
             shutdown_takes: seconds(file.shutdown_seconds),
             report_takes: seconds(file.report_seconds),
             mounts: file.mounts.clone(),
+            iscsi_sessions: file.iscsi_sessions.clone(),
             password: password.map(|mac| mac.0),
             wol: file.wol,
             wol_after_boot: file.wol,

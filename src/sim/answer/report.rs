@@ -78,6 +78,7 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let _ = writeln!(out, "==== info about hardware ====\n");
     command(&mut out, "dmidecode -t bios", "");
     let _ = writeln!(out, "==== info about block devices ====\n");
+    command(&mut out, "iscsiadm -m session", &iscsi_sessions(world, at));
     let _ = writeln!(out, "==== info about volumes ====\n");
     command(&mut out, "pvs", "");
     command(&mut out, "lvs", "");
@@ -189,6 +190,16 @@ fn automounts(world: &World, at: &HostName) -> String {
         let Some(server) = server else { continue };
         let export = mount.path.rsplit('/').next().unwrap_or_default();
         let _ = writeln!(out, "{server}:/{export} {} nfs x-systemd.automount 0 0", mount.path);
+    }
+    out
+}
+
+fn iscsi_sessions(world: &World, at: &HostName) -> String {
+    let mut out = String::new();
+    for (server, number) in world.hosts[at].iscsi_sessions.iter().zip(1..) {
+        let portal = world.address(server);
+        let target = format!("iqn.2026-01.org.example:{server}");
+        let _ = writeln!(out, "tcp: [{number}] {portal}:3260,1 {target} (non-flash)");
     }
     out
 }

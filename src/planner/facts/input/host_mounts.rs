@@ -1,4 +1,5 @@
-//! The NFS and CIFS mounts of hosts that are no storage of PVE, such as those of fstab.
+//! The NFS and CIFS mounts of hosts that are no storage of PVE, such as those of fstab, and the
+//! iSCSI sessions that belong to none.
 //!
 //! Each counts as a storage with the name of its source, like `nas:/tank/films`. PVE neither checks
 //! such a mount before it is touched nor mounts it again, so its server is needed whenever its host
@@ -51,8 +52,7 @@ pub fn storages_on<'a>(
     mount: &NetworkMount,
 ) -> impl Iterator<Item = (&'a String, &'a StorageConfig)> {
     seen.storage_configs().into_iter().flatten().filter(|(_, config)| {
-        let lies_on_it = |path: &String| Path::new(path).starts_with(&mount.path);
-        config.is_for(host) && config.path.as_ref().is_some_and(lies_on_it)
+        config.is_for(host) && config.path.as_ref().is_some_and(|path| mount.contains(path))
     })
 }
 
