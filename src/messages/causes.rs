@@ -27,6 +27,16 @@ pub const ROWS: &[Row] = &[
         "add {storage} as a storage in PVE instead of mounting it on {by}. Its server then runs only while it is in use",
         "",
     ),
+    (
+        "remedy/mount_later",
+        "{first}. When the server of its share is back, run `mount -a` on {host}",
+        "",
+    ),
+    (
+        "remedy/mount_now",
+        "run `mount -a` on {host}. To start the guest without its share: `spot up --guest {vmid}`",
+        "",
+    ),
     ("remedy/user", "spot continues when guest {user} has stopped", ""),
     ("remedy/check", "spot check shows what is wrong with the policy files", ""),
     ("remedy/down", "[spot down {host}]", ""),
@@ -80,6 +90,11 @@ pub const ROWS: &[Row] = &[
     (
         "storage_inactive/server",
         "storage {name} is not active on {target}, because {server} is not on",
+        "",
+    ),
+    (
+        "unmounted",
+        "{host} booted while the server of {source} was off, and does not show it mounted at {path}",
         "",
     ),
     ("without_mounts", "guest {guest} will lack {mounts} if that path does not exist on {to}", ""),

@@ -80,6 +80,8 @@ pub struct ObservedEquipment {
     pub equipment: Equipment,
     /// When the host's report was last asked for with success. It has the version and the bridges.
     pub reported: Option<Moment>,
+    /// The mount points of the network file systems that were mounted then.
+    pub mounted: BTreeSet<String>,
 }
 
 #[cfg(test)]

@@ -19,15 +19,20 @@ pub fn read(report: &str) -> BTreeSet<NetworkMount> {
         .iter()
         .skip_while(|line| line.trim_end() != "# cat /etc/fstab")
         .take_while(|line| !line.starts_with("# findmnt"));
-    let table = command(&lines, "findmnt").unwrap_or_default();
 
     let mut by_path: BTreeMap<String, NetworkMount> = BTreeMap::new();
-    for mut mount in fstab.filter_map(|line| in_fstab(line)).chain(in_table(&table)) {
+    for mut mount in fstab.filter_map(|line| in_fstab(line)).chain(mounted(report)) {
         // Only fstab shows that option.
         mount.is_automount |= by_path.get(&mount.path).is_some_and(|known| known.is_automount);
         by_path.insert(mount.path.clone(), mount);
     }
     by_path.into_values().chain(own_sessions(report, &lines)).collect()
+}
+
+/// The network file systems that are mounted now.
+pub fn mounted(report: &str) -> Vec<NetworkMount> {
+    let lines = section(report, "info about storage").unwrap_or_default();
+    in_table(&command(&lines, "findmnt").unwrap_or_default())
 }
 
 /// The iSCSI sessions whose targets no storage of PVE names. PVE lists a pool or a volume group on

@@ -289,8 +289,11 @@ impl<'a> ApiJob<'a> {
     }
 
     fn keep_equipment(&self, host: &HostName, report: &str, asked: Moment) {
-        let observed =
-            ObservedEquipment { equipment: equipment::read(report), reported: Some(asked) };
+        let observed = ObservedEquipment {
+            equipment: equipment::read(report),
+            reported: Some(asked),
+            mounted: crate::mounts::mounted(report).into_iter().map(|mount| mount.path).collect(),
+        };
         self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
     }
 

@@ -40,6 +40,7 @@ impl World {
             Event::ComesBack(host) => self.host_mut(host).comes_back = true,
             Event::Login(host) => self.host_mut(host).has_login = true,
             Event::Logout(host) => self.host_mut(host).has_login = false,
+            Event::MountAll(host) => self.mount_all(host),
             Event::KeepsUptime(host) => self.host_mut(host).keeps_uptime = true,
             Event::FiguresFreeze { host, lasting } => {
                 self.host_mut(host).reports_frozen_until = Some(now + lasting.0);

@@ -59,6 +59,28 @@ impl World {
         }
     }
 
+    /// Notes the mounts that fail at the boot of `host`. The owner of a NAS in a guest of that host
+    /// is assumed to have a hook script that mounts its shares.
+    pub(crate) fn mount_at_boot(&mut self, host: &HostName) {
+        let is_own = |guest: Vmid| self.guests.get(&guest).is_some_and(|guest| guest.host == *host);
+        let failed = self.hosts[host]
+            .mounts
+            .iter()
+            .filter(|mount| !mount.automount && !mount.served_by_guest.is_some_and(is_own))
+            .filter(|mount| self.is_dead(mount))
+            .map(|mount| mount.path.clone())
+            .collect();
+        self.host_mut(host).unmounted = failed;
+    }
+
+    /// `mount -a`
+    pub(crate) fn mount_all(&mut self, host: &HostName) {
+        let mounts = self.hosts[host].mounts.iter();
+        let dead: Vec<_> =
+            mounts.filter(|mount| self.is_dead(mount)).map(|mount| mount.path.clone()).collect();
+        self.host_mut(host).unmounted.retain(|path| dead.contains(path));
+    }
+
     /// Whether `path` lies below a mount of fstab whose server is off.
     pub(crate) fn is_below_dead_mount(&self, path: Option<&str>, host: &HostName) -> bool {
         let Some((path, host)) = path.zip(self.hosts.get(host)) else { return false };

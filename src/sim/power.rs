@@ -144,6 +144,8 @@ pub struct Host {
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
     pub(crate) mounts: Vec<crate::file::MountFile>,
+    /// The mount points of those whose servers were off at its boot.
+    pub(crate) unmounted: BTreeSet<String>,
     pub(crate) iscsi_sessions: Vec<HostName>,
     /// The SecureOn password that a wake-up packet must end with.
     pub(crate) password: Option<[u8; 6]>,
@@ -260,6 +262,7 @@ impl Host {
             shutdown_takes: seconds(file.shutdown_seconds),
             report_takes: seconds(file.report_seconds),
             mounts: file.mounts.clone(),
+            unmounted: BTreeSet::new(),
             iscsi_sessions: file.iscsi_sessions.clone(),
             password: password.map(|mac| mac.0),
             wol: file.wol,
@@ -608,6 +611,7 @@ impl World {
             }
             PowerStep::ApiUp => {
                 self.host_mut(name).phase = Phase::Up;
+                self.mount_at_boot(name);
                 self.log_event(name.as_str(), "its API answers");
                 self.flapping.new_reason();
                 let startall = self.hosts[name].startall_after;

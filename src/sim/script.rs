@@ -170,6 +170,8 @@ pub enum Event {
     /// A person logs in to a host, as by SSH.
     Login(HostName),
     Logout(HostName),
+    /// A person runs `mount -a` on a host.
+    MountAll(HostName),
     /// pvestatd hangs: the other hosts show outdated usage of the host and its guests.
     FiguresFreeze {
         host: HostName,
@@ -618,6 +620,7 @@ impl Event {
             | Event::KeepsUptime(host)
             | Event::Login(host)
             | Event::Logout(host)
+            | Event::MountAll(host)
             | Event::NooutFor(host)
             | Event::OsdFails(host)
             | Event::OsdWorks(host)

@@ -8,6 +8,7 @@ pub(super) mod known;
 pub(super) mod load;
 pub(super) mod machines;
 pub mod migratable;
+pub mod mounts;
 pub(super) mod needed;
 pub(super) mod needs;
 pub(super) mod out_of_reach;

@@ -34,7 +34,7 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let _ = writeln!(out, "==== info about storage ====\n");
     command(&mut out, "cat /etc/pve/storage.cfg", &storage_cfg(world));
     command(&mut out, "pvesm status", &pvesm_status(world, at));
-    command(&mut out, "cat /etc/fstab", &automounts(world, at));
+    command(&mut out, "cat /etc/fstab", &fstab(world, at));
     command(&mut out, "findmnt --ascii", &findmnt(world, at));
 
     let _ = writeln!(out, "==== info about virtual guests ====\n");
@@ -183,13 +183,14 @@ fn pvesm_status(world: &World, at: &HostName) -> String {
     out
 }
 
-/// The lines of fstab for the automounts. `findmnt` does not show that option.
-fn automounts(world: &World, at: &HostName) -> String {
+fn fstab(world: &World, at: &HostName) -> String {
     let mut out = String::new();
-    for (mount, server) in world.mounts(at).into_iter().filter(|(mount, _)| mount.automount) {
+    for mount in &world.hosts[at].mounts {
+        let server = world.usual_address(mount.served_by_guest, mount.served_by.as_ref());
         let Some(server) = server else { continue };
         let export = mount.path.rsplit('/').next().unwrap_or_default();
-        let _ = writeln!(out, "{server}:/{export} {} nfs x-systemd.automount 0 0", mount.path);
+        let options = if mount.automount { "x-systemd.automount" } else { "defaults" };
+        let _ = writeln!(out, "{server}:/{export} {} nfs {options} 0 0", mount.path);
     }
     out
 }
@@ -212,7 +213,8 @@ fn findmnt(world: &World, at: &HostName) -> String {
     let mut out = row("TARGET", "SOURCE", "FSTYPE", "OPTIONS");
     out += &row("/", "/dev/mapper/pve-root", "ext4", "rw,relatime");
     for (mount, server) in world.mounts(at) {
-        let Some(server) = server else { continue };
+        let is_mounted = !world.hosts[at].unmounted.contains(&mount.path);
+        let Some(server) = server.filter(|_| is_mounted) else { continue };
         let export = mount.path.rsplit('/').next().unwrap_or_default();
         out +=
             &row(&format!("|-{}", mount.path), &format!("{server}:/{export}"), "nfs4", "rw,hard");

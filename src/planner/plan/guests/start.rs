@@ -30,7 +30,7 @@ use crate::plan::constraints::known::{are_names_known, is_configuration_read};
 use crate::plan::constraints::rules::{
     backoff, guest_waits_block, is_off_by_its_rule, unlocked, until_undrained,
 };
-use crate::plan::constraints::{copies, machines, needs, pci_cards};
+use crate::plan::constraints::{copies, machines, mounts, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::plan::state::is_outside;
@@ -553,6 +553,16 @@ fn waits_for_storage(ctx: &PlanContext<'_>, guest: Guest<'_>, name: &str) -> Blo
     }
 }
 
+fn servers_are_ready(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
+    needs::are_ready(ctx, guest)?;
+
+    let asleep = machines::storage_asleep(ctx, guest.vmid);
+    match asleep.or_else(|| missing_storage(ctx, guest.vmid, &guest.host)) {
+        Some(storage) => waits_for_storage(ctx, guest, storage).temporary(),
+        None => Ok(()),
+    }
+}
+
 fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     let vmid = guest.vmid;
     let host = &guest.host;
@@ -576,11 +586,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
 
     copies::may_start(ctx, guest)?;
-    needs::are_ready(ctx, guest)?;
-    let asleep = machines::storage_asleep(ctx, vmid);
-    if let Some(storage) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
-        return waits_for_storage(ctx, guest, storage).temporary();
-    }
+    mounts::are_mounted(ctx, guest, servers_are_ready(ctx, guest))?;
 
     // A hibernated guest is locked too, and its start resumes it.
     unlocked(ctx, guest, guest.busy_lock())
