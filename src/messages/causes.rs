@@ -10,6 +10,7 @@ pub const ROWS: &[Row] = &[
     ("needed/disk", "serves storage {storage}, which guest {user} uses", ""),
     ("needed/guest", "is needed by guest {user}", ""),
     ("needed/mount", "serves {storage}, which {by} has mounted outside PVE's storages", ""),
+    ("needs/host", "it needs {needed}, which is not on", ""),
     ("needs/stopped", "it needs guest {needed}, which was shut down manually or has crashed", ""),
     ("no_quorum", "the cluster has no quorum", ""),
     ("outcome/task_gone", "its task disappeared without a result", ""),

@@ -62,6 +62,7 @@ pub const ROWS: &[Row] = &[
     ("storage/suspected", "storage {storage} failed when it went to sleep", ""),
     ("storage/maybe", "guest {guest} on {user} may need its storage {storage}", ""),
     ("storage/repeat", "{user} repeats a missed backup with its storage {storage}", ""),
+    ("storage/needed", "guest {guest} on {user} needs it", ""),
     ("storage/guest", "guest {guest} on {user} needs its storage {storage}", ""),
     (
         "needed_guest",

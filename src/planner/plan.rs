@@ -26,7 +26,7 @@ use std::time::Duration;
 
 pub use crate::facts::input::own_times::without;
 pub use constraints::inhibit::ceph::{CephVerdict, ceph_verdict};
-pub use constraints::needs::{fault_of_needs, names_a_host};
+pub use constraints::needs::fault_of_needs;
 use constraints::{copies, harm, rights, target};
 use context::PlanDraft;
 pub use context::{PlanContext, PlannedMove, StageOutput};

@@ -60,8 +60,8 @@ section! {
         /// The guest runs only while a host has spare capacity, and is stopped when other guests
         /// need that capacity. This suits batch work.
         "preemptible" preemptible: bool = FLAG, false;
-        /// The guests that it needs, by name or VMID. They are started before it, and are not
-        /// stopped while it runs.
+        /// The guests that it needs, by name or VMID, and the hosts or machines, by name. They are
+        /// started before it, and are not stopped while it runs.
         "needs" needs: Vec<NeededGuest> = NEEDED_GUESTS, Vec::new();
         /// The storages of PVE that this guest provides, if spot does not find that out itself.
         /// `[]` says that it provides none.

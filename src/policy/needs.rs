@@ -15,7 +15,8 @@ use super::patterns::{defined, one_or_more};
 use super::scalars;
 use crate::describe::Describe;
 
-const NEEDS_HELP: &str = "write names or numbers of guests, such as `[truenas, 105]`";
+const NEEDS_HELP: &str =
+    "write names or numbers of guests, or names of hosts, such as `[truenas, 105]`";
 const SERVES_HELP: &str = "write the name of a storage as PVE shows it, or a list of them";
 
 /// A guest as `needs:` names it.

@@ -11,7 +11,7 @@ use spot_planner::plan::placement::immobile_guests::for_guest;
 use spot_planner::plan::reports::rule_effects::{
     Effect, hibernates_no_guest, is_shut_down_instead_of_moved, keeps_host_on,
 };
-use spot_planner::plan::{PlanContext, names_a_host, plan_without_journal};
+use spot_planner::plan::{PlanContext, plan_without_journal};
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::{GuestTraits, NeededGuest, Policy};
 
@@ -196,9 +196,8 @@ fn is_worth_a_warning(
         // Such a rule is there for the guests that will be created.
         Topic::UnmatchedRule(matches) => !matches.any,
         // The name may be that of a guest whose host is off.
-        Topic::UnknownNeed(_, needed @ NeededGuest::Name(_)) => {
-            names_a_host(after, seen, needed)
-                || seen.guests.values().all(|guest| guest.name.is_some())
+        Topic::UnknownNeed(_, NeededGuest::Name(_)) => {
+            seen.guests.values().all(|guest| guest.name.is_some())
         }
         Topic::ShutDownInsteadOfMoved(vmid) => before.is_none_or(|before| {
             let traits = GuestTraits::of(*vmid, &seen.guests[vmid]);

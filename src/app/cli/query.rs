@@ -284,6 +284,7 @@ impl OfflineState {
                 history_unreadable: None,
                 is_idle_by_risen_level: false,
                 needs: Vec::new(),
+                needs_hosts: Vec::new(),
                 started_on_request: false,
                 needed_by: Vec::new(),
             })

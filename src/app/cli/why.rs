@@ -261,9 +261,10 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
         }
     }
 
-    if !guest.needs.is_empty() {
-        let guests = list(guest.needs.iter().map(|vmid| console.guest(*vmid)));
-        lines.push(format!("It needs {guests}, which spot starts before it."));
+    if !guest.needs.is_empty() || !guest.needs_hosts.is_empty() {
+        let guests = guest.needs.iter().map(|vmid| console.guest(*vmid).to_string());
+        let needed = list(guests.chain(guest.needs_hosts.iter().map(ToString::to_string)));
+        lines.push(format!("It needs {needed}, which spot starts before it."));
     }
     if !guest.needed_by.is_empty() {
         let guests = list(guest.needed_by.iter().map(|vmid| console.guest(*vmid)));

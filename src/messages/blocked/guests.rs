@@ -83,11 +83,6 @@ pub(super) const ROWS: &[Row] = &[
         "correct `needs` in its rule; PVE shows the name of a guest only while its host is on",
     ),
     (
-        "needs_unknown/host",
-        "guest {guest} is not started: `needs` takes only guests, and {needed} is a host or a machine",
-        "remove {needed} from `needs` in its rule; to have {needed} on for the guest, give it the same schedule",
-    ),
-    (
         "needs_unknown/ambiguous",
         "guest {guest} is not started: it needs {needed}, but guests {guests} have that name",
         "write the VMID of the right guest in the policy instead of its name, or rename the others",

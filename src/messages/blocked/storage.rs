@@ -24,6 +24,11 @@ pub(super) const ROWS: &[Row] = &[
         "stop guest {guest}, or move its disks to another storage",
     ),
     (
+        "serves_guests/needed",
+        "guest {guest} on {on} needs {host}",
+        "stop guest {guest}, or remove {host} from `needs` in its rule",
+    ),
+    (
         "serves_backups",
         "{host} serves storage {storage}, and a backup on {on} may use it",
         "wait until the backup has finished",

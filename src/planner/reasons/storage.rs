@@ -1,5 +1,5 @@
 //! Storages that a machine or a host serves. A host or guest that needs such a storage gives its
-//! server a reason to be on.
+//! server a reason to be on, and so does a guest that names the server in its `needs`.
 //!
 //! The graph has these needs. This module adds whether their users are on, or are going to be.
 //!
@@ -136,7 +136,11 @@ impl UsingHost<'_> {
 
         // A request for the guest is new demand, however long its host has been on.
         let since = self.requests_for(guest).map(|request| request.since).fold(since, Ord::max);
-        let text = coded!(REASONS, "storage/guest", guest = guest.vmid, user, storage);
+        let text = if edge.kind == Kind::Declared {
+            coded!(REASONS, "storage/needed", guest = guest.vmid, user)
+        } else {
+            coded!(REASONS, "storage/guest", guest = guest.vmid, user, storage)
+        };
         let guests =
             if self.is_by_experience(storage) { GuestScope::All } else { GuestScope::None };
         Some(Reason { guests, ..Reason::new(source, text, since) })

@@ -82,6 +82,9 @@ pub struct GuestView {
     /// The guests that it needs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<Vmid>,
+    /// The hosts and machines that it needs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needs_hosts: Vec<HostName>,
     /// The running guests that need it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<Vmid>,
@@ -364,6 +367,7 @@ fn with_needs(
 
     for guest in &mut guests {
         guest.needs = graph.needs_of(guest.vmid).collect();
+        guest.needs_hosts = graph.hosts_needed_by(guest.vmid).cloned().collect();
         guest.needed_by = graph
             .users_of(guest.vmid)
             .filter(|user| ledger.guest(*user).runs().is_some())
@@ -444,6 +448,7 @@ impl GuestView {
             rule_advice,
             why_here: None,
             needs: Vec::new(),
+            needs_hosts: Vec::new(),
             needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),
         }

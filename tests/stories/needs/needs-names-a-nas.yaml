@@ -1,5 +1,4 @@
-# A media VM on a host that sleeps names a NAS in `needs`, which takes only guests. The VM is not started again, and
-# the owner is warned.
+# A media VM on a host that sleeps names an always-on NAS in `needs`. It starts with its host.
 home: reference
 hosts: [{ name: host2, state: on }]
 machines: [{ name: filer, mac: "a8:a1:59:00:00:0c" }]
@@ -16,5 +15,4 @@ policy:
 begins: Mon 17:30
 ends: Tue 19:00
 expect:
-  - { at: "Tue 18:00", on: [host2], stopped: [140] }
-  - { warned: [needs_unknown], of: [140] }
+  - { at: "Tue 18:00", on: [host2], running: [140] }

@@ -38,6 +38,7 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
         is_idle_by_risen_level: false,
         needs: Vec::new(),
         started_on_request: false,
+        needs_hosts: Vec::new(),
         needed_by: Vec::new(),
     }
 }

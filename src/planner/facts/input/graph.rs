@@ -184,6 +184,13 @@ impl Graph {
         self.needed.get(&user).into_iter().flatten().copied()
     }
 
+    /// The hosts and machines in the `needs` of `user`.
+    pub fn hosts_needed_by(&self, user: Vmid) -> impl Iterator<Item = &HostName> {
+        self.edges_of(user)
+            .filter(|edge| edge.kind == Kind::Declared && edge.serving_guest().is_none())
+            .map(|edge| &edge.to)
+    }
+
     /// The guests that `user` needs itself or through others. In a circle it is among them.
     pub fn all_needs_of(&self, user: Vmid) -> impl Iterator<Item = Vmid> {
         self.all_needed.from(&user).copied()

@@ -1,14 +1,14 @@
-//! Whether the guests that a guest needs are ready for it, and why one of them is not started.
+//! Whether the guests and hosts that a guest needs are ready for it, and why one of them is not started.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, list, phrase, text};
-use spot_model::{HostName, Observation, Question, TaskKind};
-use spot_policy::{Condition, NeededGuest, Policy};
+use spot_model::{HostName, Question, TaskKind};
+use spot_policy::Condition;
 
 use super::needed::is_being_stopped;
-use super::rules::{guest_waits_block, recent_failure};
+use super::rules::{guest_waits_block, recent_failure, until_undrained};
 use crate::facts::guests::originals::original_of;
 use crate::facts::input::graph::UnknownNeed;
 use crate::facts::leases::for_guest;
@@ -48,7 +48,23 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
         .needs_of(user.vmid)
         .filter_map(|vmid| ctx.guest(vmid))
         .try_for_each(|needed| is_ready(ctx, needed, user))?;
+    ctx.graph.hosts_needed_by(user.vmid).try_for_each(|needed| is_on(ctx, needed, user))?;
     possible_servers_are_ready(ctx, user)
+}
+
+/// Whether a host or machine in the `needs` of `user` is on, and is not about to go off.
+fn is_on(ctx: &PlanContext<'_>, needed: &HostName, user: Guest<'_>) -> PlanResult {
+    let record = ctx.ledger.host(needed);
+    if ctx.state(needed).serves() && !record.prepares_sleep() {
+        return Ok(());
+    }
+
+    let block = guest_waits_block(user.vmid, &user.host, phrase!(CAUSES, "needs/host", needed));
+    match record.drained() {
+        Some(_) => until_undrained(block, needed),
+        None => block.remedy(text!(CAUSES, "remedy/why", host = needed)),
+    }
+    .temporary()
 }
 
 /// A guest whose configuration cannot be read waits for every guest that it may need.
@@ -86,19 +102,10 @@ pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     let UnknownNeed { needed, candidates } = facts.graph.unknown_needs().get(&guest)?;
     let fault = if !candidates.is_empty() {
         blocked!("needs_unknown/ambiguous", guest, needed, guests = list(candidates))
-    } else if names_a_host(facts.policy, facts.seen, needed) {
-        blocked!("needs_unknown/host", guest, needed)
     } else {
         blocked!("needs_unknown", guest, needed)
     };
     Some(fault.host(host))
-}
-
-/// Whether an entry of `needs` is the name of a host or a machine.
-pub fn names_a_host(policy: &Policy, seen: &Observation, needed: &NeededGuest) -> bool {
-    let NeededGuest::Name(name) = needed else { return false };
-    let mut hosts = policy.hosts().keys().chain(seen.hosts.keys()).chain(seen.machines.keys());
-    hosts.any(|host| host.as_str() == name)
 }
 
 /// Whether a guest is known to run, and not only for its backup.

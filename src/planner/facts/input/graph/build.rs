@@ -117,7 +117,11 @@ impl<'a> Builder<'a> {
             for needed in named.filter(|needed| !needed.is(user.vmid, user.name)) {
                 let providers =
                     by_name.entry(needed).or_insert_with(|| Providers::named(needed, &self.guests));
-                self.add_providers(need, providers, &mut found);
+                match self.host_named(providers) {
+                    Some(host) if host == need.from => {}
+                    Some(host) => found.edges.push(self.edge(need, Server::Host(host.clone()))),
+                    None => self.add_providers(need, providers, &mut found),
+                }
             }
             self.add_storages(need, user.vmid, &mut found);
         }
@@ -136,6 +140,14 @@ impl<'a> Builder<'a> {
             .map(|(storage, guests)| (storage, guests.meant))
             .collect();
         found
+    }
+
+    /// The host or machine that an entry of `needs` names, unless a guest has that name.
+    fn host_named(&self, providers: &Providers) -> Option<&'a HostName> {
+        let unknown = providers.unknown.as_ref().filter(|unknown| unknown.candidates.is_empty())?;
+        let NeededGuest::Name(name) = &unknown.needed else { return None };
+        let mut hosts = self.seen.hosts.keys().chain(self.seen.machines.keys());
+        hosts.find(|host| host.as_str() == name)
     }
 
     fn edge(&self, need: Need<'_>, server: Server) -> Edge {

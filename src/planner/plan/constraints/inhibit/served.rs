@@ -2,7 +2,7 @@
 //! for guests, backups and the mounts of other hosts.
 
 use spot_messages::BlockCode;
-use spot_model::{Answer, BackupJob, HostName, Question, TaskKind, Vmid};
+use spot_model::{Answer, BackupJob, HostName, Question, TaskKind};
 use spot_policy::{HostSettings, Serves};
 
 use super::answers::{ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, judge_answer};
@@ -32,6 +32,7 @@ pub fn served_verdicts(
         verdicts.push(blocked!("serves_qnetd", host).lasting());
     }
 
+    verdicts.push(no_guest_needs(ctx, host, phase));
     verdicts.push(storages_are_read(ctx, host));
     for served in ctx.storage_servers.on_host(host) {
         let storage = &served.storage;
@@ -59,26 +60,53 @@ pub fn served_verdicts(
     verdicts
 }
 
-/// Blocks while a guest on another host uses `storage`. A guest whose host sleeps together with
-/// `host` blocks only the power-off, not the drain: it may be waiting for a guest of `host` to stop
-/// first.
+/// Blocks while a guest on another host uses `storage`.
 fn no_guest_uses(
     ctx: &PlanContext<'_>,
     host: &HostName,
     storage: &str,
     phase: DrainPhase,
 ) -> PlanResult {
-    let is_exempt =
-        |vmid: Vmid| phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&vmid);
-    let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
+    let elsewhere =
+        ctx.guests().filter(|guest| guest.host != *host && !is_exempt(ctx, *guest, phase));
 
     let Some(user) = storage_user(ctx, host, elsewhere, storage)? else { return Ok(()) };
+    let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
+    kept_on_for(ctx, host, user, blocked)
+}
+
+/// Blocks while a guest on another host has `host` in its `needs`.
+fn no_guest_needs(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
+    let edges = ctx.graph.edges_to(&Server::Host(host.clone()));
+    let Some(user) = edges
+        .filter(|edge| edge.kind == Kind::Declared)
+        .filter_map(|edge| ctx.guest(edge.guest()?))
+        .filter(|user| !is_exempt(ctx, *user, phase))
+        .find(|user| may_be_running(ctx, *user) || ctx.is_stopped_for_test(*user))
+    else {
+        return Ok(());
+    };
+
+    let blocked = blocked!("serves_guests/needed", host, guest = user.vmid, on = user.host);
+    kept_on_for(ctx, host, user, blocked)
+}
+
+/// A guest whose host sleeps together with its server blocks only the power-off, not the drain: it
+/// may be waiting for a guest of the server to stop first.
+fn is_exempt(ctx: &PlanContext<'_>, user: Guest<'_>, phase: DrainPhase) -> bool {
+    phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&user.vmid)
+}
+
+fn kept_on_for(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    user: Guest<'_>,
+    blocked: Blocked,
+) -> PlanResult {
     // In a circle, the guest is stopped only if this host counts as going off too.
     if ctx.needs.stopping_together.contains(&user.vmid) && ctx.graph.uses_now(host, &user.host) {
         return Err(Blocker::AwaitingData);
     }
-
-    let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
     Blocked { guest: None, ..blocked }.lasting()
 }
 
