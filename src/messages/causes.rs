@@ -70,6 +70,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("remedy/resume", "spot up --guest {vmid} resumes it now", ""),
     ("remedy/start", "start guest {vmid} manually to see why", ""),
+    ("remedy/server_too", "{first}. Do the same for {server}, which the job also needs", ""),
     ("remedy/startall", "wait; the task log of {host} shows how far PVE is", ""),
     ("remedy/stop_now", "shut it down yourself; to try again at once: [spot down {host}]", ""),
     ("remedy/stop", "stop guest {vmid}, or give its rule `otherwise: shutdown`", ""),

@@ -164,6 +164,9 @@ pub struct BackupRun {
     pub upkeep_for: BTreeMap<HostName, BTreeSet<HostName>>,
     /// The hosts that may sleep, and serve its storage.
     pub target_hosts: Vec<HostName>,
+    /// The hosts that may sleep and serve disks, each with the hosts that can back up nothing
+    /// without it.
+    pub source_hosts: BTreeMap<HostName, BTreeSet<HostName>>,
 }
 
 impl BackupRun {
@@ -176,6 +179,7 @@ impl BackupRun {
             spares: BTreeSet::new(),
             upkeep_for: BTreeMap::new(),
             target_hosts: Vec::new(),
+            source_hosts: BTreeMap::new(),
         }
     }
 

@@ -291,9 +291,10 @@ impl Ledger {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
             Entry::BackupOver { upid, how, .. } => self.backups.ended(upid, how),
-            Entry::BackupNeedsChanged { host, jobs, guests, targets } => {
+            Entry::BackupNeedsChanged { host, jobs, guests, targets, sources } => {
                 self.backups.wakes.set_needs(host, jobs, guests);
                 self.backups.wakes.set_targets(host, targets);
+                self.backups.wakes.set_sources(host, sources);
             }
             Entry::UsedSinceBackup { host, wait } => self.backups.wakes.outdate_host(host, *wait),
 

@@ -24,6 +24,9 @@ pub struct BackupWakes {
     /// The jobs that write to a storage of each host.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     targets: BTreeMap<HostName, BTreeSet<String>>,
+    /// For each host and job, the hosts that can back up none of their guests without it.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    sources: BTreeMap<HostName, JobNeeds>,
     /// The last wait for a guest that has made a backup due, unless there was other use since.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     waits: BTreeMap<HostName, Timestamp>,
@@ -65,6 +68,18 @@ impl BackupWakes {
         self.targets.iter().filter(move |(_, jobs)| jobs.contains(job)).map(|(host, _)| host)
     }
 
+    pub fn sources_on(&self, host: &HostName) -> JobNeeds {
+        self.sources.get(host).cloned().unwrap_or_default()
+    }
+
+    /// The hosts that serve disks for `job`, each with the hosts that can back up nothing without it.
+    pub fn source_hosts(
+        &self,
+        job: &str,
+    ) -> impl Iterator<Item = (&HostName, &BTreeSet<HostName>)> {
+        self.sources.iter().filter_map(move |(host, jobs)| Some((host, jobs.get(job)?)))
+    }
+
     pub fn last_wait(&self, host: &HostName) -> Option<Timestamp> {
         self.waits.get(host).copied()
     }
@@ -90,6 +105,11 @@ impl BackupWakes {
     pub(super) fn set_targets(&mut self, host: &HostName, jobs: &BTreeSet<String>) {
         self.targets.insert(host.clone(), jobs.clone());
         self.targets.retain(|_, jobs| !jobs.is_empty());
+    }
+
+    pub(super) fn set_sources(&mut self, host: &HostName, jobs: &JobNeeds) {
+        self.sources.insert(host.clone(), jobs.clone());
+        self.sources.retain(|_, jobs| !jobs.is_empty());
     }
 
     pub(super) fn job_began(&mut self, host: &HostName, job: String) {

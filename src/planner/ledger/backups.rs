@@ -354,6 +354,11 @@ impl Backups {
                     .map(|job| job.schedule.clone()),
                 spares: spares(slot),
                 target_hosts: self.wakes.target_hosts(&slot.job).cloned().collect(),
+                source_hosts: self
+                    .wakes
+                    .source_hosts(&slot.job)
+                    .map(|(host, users)| (host.clone(), users.clone()))
+                    .collect(),
                 upkeep_for: self
                     .wakes
                     .needed_by(&slot.job)

@@ -818,6 +818,9 @@ pub enum Entry {
         /// The jobs that write to a storage of that host.
         #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
         targets: BTreeSet<String>,
+        /// For each job, the hosts whose guests in it all have a disk on that host.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        sources: super::backup_wakes::JobNeeds,
     },
     /// The host is in use, so its guests may differ from their last backup.
     UsedSinceBackup {

@@ -28,16 +28,26 @@ pub trait Run {
     fn is_kept_off(&self, host: &HostName) -> bool;
     /// The hosts that serve the storage of the job.
     fn target_hosts(&self) -> impl Iterator<Item = &HostName>;
+    /// The hosts that serve disks, each with the hosts that can back up nothing without it.
+    fn source_hosts(&self) -> impl Iterator<Item = (&HostName, &BTreeSet<HostName>)>;
 
-    /// Whether `host` is wanted for the run. That is pointless while its storage is kept off, and the
-    /// backup then stays due.
+    /// Whether `host` is wanted for the run. That is pointless while its storage or the server of
+    /// all its disks is kept off, and the backup then stays due.
     fn wakes(&self, host: &HostName) -> bool {
         let is_missing = |server| server != host && self.is_kept_off(server) && !self.is_on(server);
-        self.needs(host) && !self.target_hosts().any(is_missing)
+        let has_its_disks = |user: &HostName| {
+            !self.source_hosts().any(|(server, users)| users.contains(user) && is_missing(server))
+        };
+        self.needs_for(host, has_its_disks) && !self.target_hosts().any(is_missing)
     }
 
     /// Whether the run would be missed without `host`, for its own guests or as a server.
     fn needs(&self, host: &HostName) -> bool {
+        self.needs_for(host, |_| true)
+    }
+
+    /// The same, counting only the backups of the hosts for which `counts` holds.
+    fn needs_for(&self, host: &HostName, counts: impl Fn(&HostName) -> bool) -> bool {
         let mut found = vec![host];
         let mut next = 0;
         // A server that is woken for others makes its own backup too, which may need further ones.
@@ -46,7 +56,7 @@ pub trait Run {
             for user in self.users_of(server).into_iter().flatten() {
                 let backs_up =
                     if user == server { self.has_changes(user) } else { self.is_on(user) };
-                if backs_up {
+                if backs_up && counts(user) {
                     return true;
                 }
                 if !found.contains(&user) && !self.is_kept_off(user) {
@@ -143,5 +153,9 @@ impl Run for UpkeepRun<'_> {
 
     fn target_hosts(&self) -> impl Iterator<Item = &HostName> {
         self.ledger.backups.wakes.target_hosts(&self.job.id)
+    }
+
+    fn source_hosts(&self) -> impl Iterator<Item = (&HostName, &BTreeSet<HostName>)> {
+        self.ledger.backups.wakes.source_hosts(&self.job.id)
     }
 }

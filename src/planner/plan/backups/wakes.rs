@@ -2,7 +2,7 @@
 //! last backup. Both are journaled, and the wakes of `upkeep`, the forecast and the warnings follow
 //! from them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -150,9 +150,11 @@ pub fn changed_needs(ctx: &PlanContext<'_>, voters: &Outlook) -> Vec<Entry> {
     for host in ctx.policy.hosts().keys() {
         let mut jobs = job_needs(ctx, voters, host);
         let mut targets = targets_on(ctx, host);
+        let mut sources = sources_on(ctx, host);
         // No server is found while the storages cannot be read, as when a standalone host is off.
         if ctx.seen.storage_configs().is_none() {
             targets.extend(known.targets_on(host));
+            sources.extend(known.sources_on(host));
             for (job, users) in known.needs_of(host).into_iter().flatten() {
                 jobs.entry(job.clone()).or_default().extend(users.iter().cloned());
             }
@@ -164,8 +166,10 @@ pub fn changed_needs(ctx: &PlanContext<'_>, voters: &Outlook) -> Vec<Entry> {
         let guests = if is_on { known_guests.clone() } else { covered_guests(ctx, host, &jobs) };
 
         let has_other_needs = known.needs_of(host).map_or(!jobs.is_empty(), |known| *known != jobs);
-        if has_other_needs || guests != known_guests || targets != known.targets_on(host) {
-            entries.push(Entry::BackupNeedsChanged { host: host.clone(), jobs, guests, targets });
+        let serves_others = targets != known.targets_on(host) || sources != known.sources_on(host);
+        if has_other_needs || guests != known_guests || serves_others {
+            let host = host.clone();
+            entries.push(Entry::BackupNeedsChanged { host, jobs, guests, targets, sources });
         }
     }
     entries
@@ -180,6 +184,26 @@ fn targets_on(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<String> {
         })
         .map(|job| job.id.clone())
         .collect()
+}
+
+/// For each job, the hosts that may sleep and whose guests in it all have a disk on `host`.
+fn sources_on(ctx: &PlanContext<'_>, host: &HostName) -> JobNeeds {
+    let mut by_job = JobNeeds::new();
+    for job in ctx.ledger.backups.jobs.iter().filter(|_| ctx.may_sleep(host)) {
+        let mut readers: BTreeMap<&HostName, BTreeSet<Vmid>> = BTreeMap::new();
+        for edge in lost_with(ctx, host, job).filter(|edge| edge.joins_hosts()) {
+            if let Some(guest) = edge.guest().filter(|_| ctx.may_sleep(&edge.from)) {
+                readers.entry(&edge.from).or_default().insert(guest);
+            }
+        }
+
+        for (user, guests) in readers {
+            if ctx.links.covered_on(job, user).all(|vmid| guests.contains(&vmid)) {
+                by_job.entry(job.id.clone()).or_default().insert(user.clone());
+            }
+        }
+    }
+    by_job
 }
 
 fn covered_guests(ctx: &PlanContext<'_>, host: &HostName, needs: &JobNeeds) -> CoveredGuests {

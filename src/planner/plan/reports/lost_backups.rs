@@ -297,6 +297,17 @@ impl<'a> Run<'a> {
             return Some(HostResult::Lost(LossKind::Skipped));
         }
 
+        // It was not woken, because the server of all its disks was kept off.
+        let mut sources = ctx.ledger.backups.wakes.source_hosts(&job.id);
+        if was_off
+            && let Some((server, _)) = sources.find(|(server, users)| {
+                users.contains(host) && is_off_since(ctx, server, due) && is_kept_off(ctx, server)
+            })
+            && !is_kept_off(ctx, host)
+        {
+            return self.result_without(server);
+        }
+
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
         self.result_without(host).or(Some(HostResult::Lost(kind)))
     }

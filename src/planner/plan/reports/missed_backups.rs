@@ -10,10 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{list, phrase};
+use spot_messages::{list, phrase, text};
 use spot_model::{BackupJob, HostName, Question, StorageConfig, Tier};
 
 use crate::facts::backups::backup_needs::servers_for;
+use crate::facts::input::graph::Edge;
 use crate::facts::input::own_times::windows;
 use crate::facts::priority::order::Rank;
 use crate::facts::priority::outage;
@@ -117,7 +118,8 @@ fn missed_on_host(
     missed
 }
 
-/// Adds the other hosts whose guests would be backed up in this run if `host` were not kept off.
+/// Adds the other hosts whose guests would be backed up in this run if `host` were not kept off, and
+/// the servers without which it would not help to wake `host`.
 fn name_other_hosts(
     ctx: &PlanContext<'_>,
     voters: &Outlook,
@@ -140,6 +142,14 @@ fn name_other_hosts(
     if !users.is_empty() {
         users.extend(has_guests(host).then_some(host));
         block.sentence += &format!(". The guests of {} will miss that run", list(users));
+    }
+
+    let is_also_off = |other: &&HostName| {
+        (is_set_aside_and_off(ctx, other) || is_kept_off_at(ctx, other, at))
+            && lost_with(ctx, other, job).any(|edge| edge.from == *host && edge.joins_hosts())
+    };
+    for server in ctx.policy.hosts().keys().filter(is_also_off) {
+        block.remedy = text!(CAUSES, "remedy/server_too", first = block.remedy, server);
     }
     block
 }
@@ -277,7 +287,7 @@ pub fn moved_from_node(
 ) -> Vec<Blocked> {
     let skipped_by = |job: &BackupJob| {
         let (host, at) = job.node.as_ref().zip(job.next_run)?;
-        if voters.is_on_at(ctx.policy, host, at) {
+        if voters.is_on_at(ctx.policy, host, at) && !is_kept_off_at(ctx, host, at) {
             return None;
         }
 
@@ -314,7 +324,7 @@ fn is_moved_from(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bo
 }
 
 /// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for
-/// its storage, or for guests that lie there.
+/// its storage, for guests that lie there, or for the disks of guests on other hosts.
 pub(super) fn relies_on(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -331,12 +341,17 @@ pub(super) fn relies_on(
             && job.covers(host, guest.vmid, guest.pool.as_deref())
             && sleeps_with_host(ctx, guest)
     };
-    let is_scheduled =
-        is_on_for(ctx, host, job, at) || windows(ctx.policy, host, at..at).next().is_some();
-    if !is_scheduled {
-        return false;
-    }
-    sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered)
+    let is_scheduled = |host: &HostName| {
+        is_on_for(ctx, host, job, at) || windows(ctx.policy, host, at..at).next().is_some()
+    };
+    let is_read = |edge: &Edge| {
+        edge.joins_hosts() && (ctx.is_always_on(&edge.from) || is_scheduled(&edge.from))
+    };
+
+    is_scheduled(host)
+        && (sleeps_with_storage(ctx, host, job)
+            || ctx.guests_on(host).any(covered)
+            || lost_with(ctx, host, job).any(is_read))
 }
 
 /// Whether `upkeep` wakes `host` for the backup of its guests, even if PVE would repeat that.
@@ -353,13 +368,6 @@ fn missed_while_kept_off(
     at: Timestamp,
 ) -> Option<Blocked> {
     let record = ctx.ledger.host(host);
-    let is_booked_off = || {
-        record
-            .off_bookings
-            .iter()
-            .any(|booking| booking.from <= at && is_not_ready(ctx, host, booking.until, at))
-    };
-
     let id = &job.id;
     let time = format!("{at:.0}");
     let blocked = if is_set_aside_and_off(ctx, host) {
@@ -367,7 +375,7 @@ fn missed_while_kept_off(
     } else if voters.is_on_for(&[Cause::AnyReason], ctx.policy, host, at..at) || record.is_frozen()
     {
         return None;
-    } else if is_booked_off() {
+    } else if is_booked_off_at(ctx, host, at) {
         blocked!("backup_held_off/booked", host, job = id, time)
     } else if is_still_paused_at(ctx, host, at) {
         blocked!("backup_held_off/paused", host, job = id, time)
@@ -384,6 +392,16 @@ fn missed_while_kept_off(
     };
 
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
+}
+
+/// Whether a command keeps `host` from being ready at this time.
+fn is_kept_off_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    is_booked_off_at(ctx, host, at) || is_still_paused_at(ctx, host, at)
+}
+
+fn is_booked_off_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let mut bookings = ctx.ledger.host(host).off_bookings.iter();
+    bookings.any(|booking| booking.from <= at && is_not_ready(ctx, host, booking.until, at))
 }
 
 /// Whether the present pause of `host` keeps it from being ready at this time.

@@ -288,4 +288,8 @@ impl Run for AtRun<'_, '_> {
     fn target_hosts(&self) -> impl Iterator<Item = &HostName> {
         self.run.target_hosts.iter()
     }
+
+    fn source_hosts(&self) -> impl Iterator<Item = (&HostName, &BTreeSet<HostName>)> {
+        self.run.source_hosts.iter()
+    }
 }
