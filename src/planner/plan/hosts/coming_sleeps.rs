@@ -23,6 +23,8 @@ use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{Dependent, Interruption, active_users, is_unneeded};
 use crate::plan::context::PlanContext;
+use crate::plan::placement::capacity::Reservations;
+use crate::plan::placement::evacuation::departures_by_rule;
 use crate::plan::placement::postponement::is_next_sleep_overridden;
 use crate::plan::placement::staying::cannot_migrate;
 use crate::plan::timeline::Outlook;
@@ -172,6 +174,7 @@ fn judge_sleep(
     let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
     blockers.extend(may_go_off(ctx, host, settings, &afterwards).err());
     blockers.extend(no_guest_is_needed_elsewhere(ctx, host, end).err());
+    blockers.extend(guests_without_place(ctx, host, end));
     blockers.extend(backup_soon_at(ctx, host, end));
     blockers.extend(may_try_again(ctx, host).err());
     blockers.extend(may_drain_again(ctx, host).err());
@@ -201,6 +204,18 @@ fn judge_sleep(
         return Some(ComingSleep { asked_at: Some(asked_at), ..previous });
     }
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
+}
+
+/// The guests that will keep `host` on against a booking to be off. Without a booking, the pool
+/// would give it a reason for them.
+fn guests_without_place(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> Vec<Blocker> {
+    if ctx.ledger.host(host).booked_off_until(end).is_none() {
+        return Vec::new();
+    }
+
+    let departures = departures_by_rule(&ctx.cached(), &mut Reservations::in_flight(ctx), host);
+    let blockers = departures.into_iter().filter_map(|(_, departure)| departure.err());
+    blockers.filter(Blocker::is_lasting).collect()
 }
 
 /// Blocks if a guest on another host will run beyond `end`, and depends on one that cannot leave

@@ -375,6 +375,9 @@ fn missed_while_kept_off(
     } else if voters.is_on_for(&[Cause::AnyReason], ctx.policy, host, at..at) || record.is_frozen()
     {
         return None;
+    } else if has_stayed_on_for_a_run(ctx, host, job, at) {
+        // It is reported when the host does go off.
+        return None;
     } else if is_booked_off_at(ctx, host, at) {
         blocked!("backup_held_off/booked", host, job = id, time)
     } else if is_still_paused_at(ctx, host, at) {
@@ -392,6 +395,25 @@ fn missed_while_kept_off(
     };
 
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
+}
+
+/// Whether something has kept `host` on against a command, through an earlier run than this one.
+fn has_stayed_on_for_a_run(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> bool {
+    let record = ctx.ledger.host(host);
+    let booked = record.off_bookings.iter().filter(|booking| booking.covers(ctx.now));
+    let sent_off = booked.map(|booking| booking.from).chain(record.down_since()).min();
+    let first_run = sent_off
+        .zip(record.since)
+        .and_then(|(sent_off, on_since)| job.run_after(sent_off.max(on_since), ctx.policy.zone()));
+
+    record.member
+        && !ctx.ledger.is_powering_off(host)
+        && first_run.is_some_and(|run| run < at && run <= ctx.now)
 }
 
 /// Whether a command keeps `host` from being ready at this time.
