@@ -1,6 +1,7 @@
 //! The sleep of a host waits while it would interrupt a guest that is in use.
 //!
-//! `spot down`, `spot drain` and `rest_when` wait for no guest. Nothing waits for a guest that
+//! `spot drain` and `rest_when` wait for no guest. Nor does `spot down`, unless it is delayed for so
+//! long that the owner cannot have meant a use that has begun meanwhile. Nothing waits for a guest that
 //! migrates live, or whose rule ignores its load.
 //!
 //! The moment at which the sleep was due is journaled, because a limit counts from it. A new
@@ -36,6 +37,9 @@ const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
 /// own.
 const POSTPONEMENT_EXPIRY: Duration = Duration::from_mins(30);
 
+/// After waiting this long for something else, `spot down` waits for a use that began after it.
+const DOWN_OVERRIDES_FOR: Duration = Duration::from_mins(30);
+
 /// When and why the sleep of each host is due. The plan passes this on from turn to turn.
 pub type SleepWatches = BTreeMap<HostName, SleepWatch>;
 
@@ -47,6 +51,15 @@ enum Sleep {
     /// Its last reason ends at this time, which is close.
     Soon(Timestamp),
     Far,
+}
+
+/// The guests in use for which the sleep of a host waits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Awaited {
+    All,
+    /// Those whose use began after the `spot down` of this time, for as long as a booking waits.
+    InUseAfter(Timestamp),
+    None,
 }
 
 /// A guest for which a sleep waits.
@@ -221,10 +234,10 @@ fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postp
     standing_postponement(ctx, host).unwrap_or(Postponement { due })
 }
 
-/// Whether a person or a `rest_when` wants the host off whatever its guests do. A lease that goes
-/// on in spite of a paused schedule ends like any other.
-fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
-    let Some(desired) = ctx.desired_state(host) else { return true };
+/// A person or a `rest_when` may want the host off whatever its guests do. A lease that goes on in
+/// spite of a paused schedule ends like any other.
+fn awaited(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Awaited {
+    let Some(desired) = ctx.desired_state(host) else { return Awaited::None };
     let record = ctx.ledger.host(host);
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch.own_reason_at);
@@ -240,25 +253,47 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> 
         .is_some_and(|(_, _, pause)| own_end.is_none_or(|end| end <= pause.since));
 
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
-    let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;
-    is_commanded || is_paused_by_signal || outage::affecting(ctx, host, None).is_some()
+    let is_commanded = desired.off_for_test_wake || is_set_aside;
+    if is_commanded || is_paused_by_signal || outage::affecting(ctx, host, None).is_some() {
+        return Awaited::None;
+    }
+
+    match record.down_since() {
+        _ if !is_sent_off => Awaited::All,
+        Some(since) if since + DOWN_OVERRIDES_FOR <= ctx.now => Awaited::InUseAfter(since),
+        Some(_) | None => Awaited::None,
+    }
 }
 
 /// Whether the sleep after the present reasons of `host` will wait for no guest.
 pub fn is_next_sleep_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let watch = SleepWatch { own_reason_at: Some(ctx.now), ..SleepWatch::default() };
-    is_overridden(ctx, host, &watch)
+    match awaited(ctx, host, &watch) {
+        Awaited::All => false,
+        Awaited::InUseAfter(_) => loaded_guests(ctx, host, &watch).is_empty(),
+        Awaited::None => true,
+    }
 }
 
 /// The guests on `host` that have load, and that its sleep might interrupt.
 fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch) -> Vec<Guest<'a>> {
     let is_on = ctx.seen.is_member(host) && !ctx.ledger.is_powering_off(host);
-    if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host, watch) {
+    if ctx.seen.activity.guests.is_empty() || !is_on {
         return Vec::new();
     }
 
+    let awaited = awaited(ctx, host, watch);
+    let has_load = |guest: &Guest<'_>| match awaited {
+        Awaited::All => use_state(ctx, *guest) != UseState::Unused,
+        Awaited::InUseAfter(command) => {
+            let stretch = load_record(ctx, *guest).and_then(|record| record.stretch);
+            use_state(ctx, *guest).is_in_use() && stretch.is_some_and(|load| load.since > command)
+        }
+        Awaited::None => false,
+    };
+
     ctx.running_on(host)
-        .filter(|guest| use_state(ctx, *guest) != UseState::Unused)
+        .filter(has_load)
         .filter(|guest| waits::delays_sleep(ctx, *guest))
         .filter(|guest| !ctx.ledger.has_request_for(guest.vmid))
         .filter(|guest| timed::why_down(ctx, *guest).is_none())
@@ -275,7 +310,9 @@ fn waits_of(
     loaded_guests(ctx, host, watch)
         .into_iter()
         .filter_map(|guest| {
-            let limit = waits::limit(ctx, guest, sleep.due);
+            let is_sent_off = awaited(ctx, host, watch) != Awaited::All;
+            let by_command = is_sent_off.then(|| sleep.due + waits::BOOKING_WAITS_AT_MOST);
+            let limit = waits::limit(ctx, guest, sleep.due).into_iter().chain(by_command).min();
             let is_in_use = use_state(ctx, guest).is_in_use();
             let reason = if is_in_use {
                 while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
