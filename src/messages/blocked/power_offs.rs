@@ -55,7 +55,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "stays_on_daily/room",
-        "{host} has not been off for five days, because {guests} would not fit on {hosts}",
+        "on six days in a row, {host} or another host has stayed on only for {guests}, which no always-on host can take",
         "`spot plan` shows what would let {host} sleep",
     ),
     (

@@ -33,9 +33,10 @@ impl Outcomes<'_> {
         let missed_sleeps = sleeps.follow(self);
 
         let mut found = Vec::new();
+        found.extend(sleeps.daily_lack_of_room(self));
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
-            found.extend(sleeps.daily_loss(self, host));
+            found.extend(sleeps.daily_waits(self, host));
             found.extend(self.stays_on(host, sleeps));
             found.extend(self.kept_on_by_possible_use(host));
             found.extend(self.stuck_backup(host));

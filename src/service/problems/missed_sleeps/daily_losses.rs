@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
-use spot_messages::{BlockCode, list};
+use spot_messages::BlockCode;
 use spot_model::Vmid;
-use spot_planner::facts::{Blocked, blocked};
-use spot_planner::reasons::{CarriedGuests, ReasonSource};
+use spot_planner::facts::blocked;
+use spot_planner::plan::Carrier;
+use spot_planner::reasons::ReasonSource;
 use spot_planner::status::{HostView, ProblemKey};
 use spot_policy::Rule;
 
@@ -18,44 +19,58 @@ use crate::problems::outcomes::{Outcomes, is_kept_on_by_policy};
 
 /// A use within this time after a window is taken to be a late film, which is what waits are for.
 const LATE_USE_LASTS: Duration = Duration::from_hours(3);
-/// A host whose guests fit nowhere else is reported when it has been on for this long.
-const WITHOUT_ROOM_FOR: Duration = Duration::from_hours(5 * 24);
 
 impl MissedSleeps {
-    /// Counts one turn for a host, and returns the warning about what it loses every day.
-    pub fn daily_loss(&mut self, outcomes: &Outcomes<'_>, view: &HostView) -> Option<Alert> {
+    /// Counts one turn for a host, and returns the warning about its daily waits.
+    pub fn daily_waits(&mut self, outcomes: &Outcomes<'_>, view: &HostView) -> Option<Alert> {
         let host = &view.name;
-        let now = outcomes.status.at;
-        let has_windows = view.may_sleep()
-            && rules_of(outcomes, view)
-                .any(|rule| !rule.run.is_empty() || rule.for_backups.is_some());
-
-        let awaited = has_windows.then(|| unexpected_wait(outcomes, view)).flatten();
-        let carried = has_windows.then(|| guests_without_room(outcomes, view)).flatten();
-        let waits_daily =
-            self.loses_time_daily(Trigger::GuestsInUse, host, awaited.is_some(), outcomes);
-        let lacks_room_daily =
-            self.loses_time_daily(Trigger::NoRoom, host, carried.is_some(), outcomes);
-
-        let (block, code, guest) = if waits_daily {
-            // The warning about missed sleeps says more about the same waits.
-            if self.records.hosts.get(host).is_some_and(|nights| nights.has_missed_too_many()) {
-                return None;
-            }
-            self.note_late(view);
-
-            let block = blocked!("stays_on_daily/waits", host, vmid = awaited?);
-            (block, BlockCode::GuestInUse, awaited)
-        } else if lacks_room_daily && outcomes.ledger.host(host).came_up? + WITHOUT_ROOM_FOR <= now
-        {
-            (lack_of_room(outcomes, view, carried?), BlockCode::GuestStays, None)
-        } else {
+        let awaited =
+            has_windows(outcomes, view).then(|| unexpected_wait(outcomes, view)).flatten();
+        if !self.loses_time_daily(Trigger::GuestsInUse, host, awaited.is_some(), outcomes) {
             return None;
-        };
+        }
+        // The warning about missed sleeps says more about the same waits.
+        if self.records.hosts.get(host).is_some_and(|nights| nights.has_missed_too_many()) {
+            return None;
+        }
+        self.note_late(view);
 
-        let cause = ProblemKey { guest, ..ProblemKey::of_host(code, host) };
+        let block = blocked!("stays_on_daily/waits", host, vmid = awaited?);
+        let cause =
+            ProblemKey { guest: awaited, ..ProblemKey::of_host(BlockCode::GuestInUse, host) };
         Some(Alert { cause: Some(cause), ..block_alert(&(&block).into(), outcomes.status)? })
     }
+
+    /// Counts one turn, and returns the warning about guests that keep a host on every day. Hosts may
+    /// take turns with them, so all days are counted for the host with which they began.
+    pub fn daily_lack_of_room(&mut self, outcomes: &Outcomes<'_>) -> Option<Alert> {
+        let status = outcomes.status;
+        let losing = status.hosts.iter().find(|view| is_on_only_for_room(outcomes, view));
+        let counted = self.records.days.first_host(Trigger::NoRoom);
+        let host = &counted.or(losing.map(|view| &view.name))?.clone();
+
+        self.loses_time_daily(Trigger::NoRoom, host, losing.is_some(), outcomes);
+        if !self.records.days.are_enough(Trigger::NoRoom, host) {
+            return None;
+        }
+
+        let carrier =
+            without_room(outcomes).min_by_key(|carrier| carrier.carries.guests.first())?;
+        let mut block = blocked!("stays_on_daily/room", host, guests = carrier.carries.named());
+        block.guest = carrier.carries.guests.first().copied();
+        // That of `spot plan` names the missing memory.
+        if let Some(shown) = status.night.iter().find(|shown| shown.host == carrier.host) {
+            block = block.remedy(shown.remedy.clone());
+        }
+
+        let cause = ProblemKey::of_host(BlockCode::GuestStays, host);
+        Some(Alert { cause: Some(cause), ..block_alert(&(&block).into(), status)? })
+    }
+}
+
+fn has_windows(outcomes: &Outcomes<'_>, view: &HostView) -> bool {
+    view.may_sleep()
+        && rules_of(outcomes, view).any(|rule| !rule.run.is_empty() || rule.for_backups.is_some())
 }
 
 fn rules_of<'a>(outcomes: &'a Outcomes<'_>, view: &'a HostView) -> impl Iterator<Item = &'a Rule> {
@@ -91,28 +106,27 @@ fn follows_window(outcomes: &Outcomes<'_>, view: &HostView) -> bool {
     })
 }
 
-/// The guests for which the other hosts have no room, if nothing else keeps their host on.
-fn guests_without_room<'a>(outcomes: &Outcomes<'a>, view: &HostView) -> Option<&'a CarriedGuests> {
+/// Whether a host with windows is on only because the other hosts have no room for its guests.
+fn is_on_only_for_room(outcomes: &Outcomes<'_>, view: &HostView) -> bool {
     let Outcomes { status, plan, .. } = *outcomes;
-    let reasons = &plan.desired.get(&view.name)?.reasons;
-    let is_on_only_for_room =
-        !reasons.is_empty() && reasons.iter().all(|reason| reason.source == ReasonSource::Pool);
-    if !is_on_only_for_room || !view.switchable() || is_kept_on_by_policy(view, status) {
-        return None;
-    }
+    let reasons = plan.desired.get(&view.name).map_or(&[][..], |desired| &desired.reasons);
 
-    let carrier = plan.carried_over.pool.night.iter().find(|carrier| carrier.host == view.name)?;
-    Some(&carrier.carries).filter(|carries| !carries.full.is_empty())
+    !reasons.is_empty()
+        && reasons.iter().all(|reason| reason.source == ReasonSource::Pool)
+        && without_room(outcomes).any(|carrier| carrier.host == view.name)
+        && has_windows(outcomes, view)
+        && view.switchable()
+        && !is_kept_on_by_policy(view, status)
 }
 
-/// Names the guests. The remedy is that of `spot plan`, which names the missing memory.
-fn lack_of_room(outcomes: &Outcomes<'_>, view: &HostView, carried: &CarriedGuests) -> Blocked {
-    let host = &view.name;
-    let (guests, hosts) = (carried.named(), list(&carried.full));
-    let block = blocked!("stays_on_daily/room", host, guests, hosts);
-
-    match outcomes.status.night.iter().find(|carrier| carrier.host == *host) {
-        Some(carrier) => block.remedy(carrier.remedy.clone()),
-        None => block,
-    }
+/// The hosts that will stay on when all windows have closed, because the others lack the memory or
+/// the processors for a guest. A guest that its rule ties to such hosts is the owner's choice.
+fn without_room<'a>(outcomes: &'a Outcomes<'_>) -> impl Iterator<Item = &'a Carrier> {
+    let may_run_anywhere = |vmid: &Vmid| {
+        let guest = outcomes.facts().guest(*vmid);
+        guest.is_some_and(|guest| guest.rule.is_none() && guest.ha.is_none())
+    };
+    outcomes.plan.carried_over.pool.night.iter().filter(move |carrier| {
+        !carrier.carries.full.is_empty() || carrier.carries.guests.iter().any(may_run_anywhere)
+    })
 }

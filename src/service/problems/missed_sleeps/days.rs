@@ -29,7 +29,8 @@ impl Trigger {
     fn reported_after_days(self) -> u32 {
         match self {
             Trigger::Blocked | Trigger::IdleGuest => 3,
-            Trigger::GuestsInUse | Trigger::NoRoom => 5,
+            Trigger::GuestsInUse => 5,
+            Trigger::NoRoom => 6,
         }
     }
 }
@@ -58,6 +59,11 @@ impl DaysInARow {
         if days.get(host).is_some_and(|(last_day, _)| !is_recent(*last_day)) {
             days.remove(host);
         }
+    }
+
+    /// A host for which days are being counted.
+    pub fn first_host(&self, trigger: Trigger) -> Option<&HostName> {
+        self.0.get(&trigger)?.keys().next()
     }
 
     pub fn are_enough(&self, trigger: Trigger, host: &HostName) -> bool {
