@@ -44,6 +44,9 @@ pub struct Habit {
     /// more than a quarter.
     #[serde(default)]
     pub varies: Option<Span>,
+    /// How likely a use is to last twice as long, as when somebody watches a second film.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overruns: Option<Share>,
     /// The user sends a wake-up packet to a guest that is off.
     #[serde(default)]
     pub knocks: bool,
@@ -89,7 +92,10 @@ impl Habit {
         let varies = self.varies.map_or(Duration::ZERO, |varies| varies.0);
         let from = zone.to_timestamp(date.to_datetime(self.from)).ok()? + jitter(varies);
         let length_varies = varies.min(self.lasting.0 / 4);
-        Some((from, from + self.lasting.0 + jitter(length_varies)))
+        let until = from + self.lasting.0 + jitter(length_varies);
+
+        let overruns = self.overruns.is_some_and(|chance| random.f64() < chance.0);
+        Some((from, if overruns { until + until.duration_since(from) } else { until }))
     }
 }
 
@@ -161,7 +167,9 @@ impl GuestUsage {
         let mut found = Vec::new();
         for (habit, number) in routine.habits.iter().zip(0..) {
             // A use can both begin late and last longer.
-            let first = date(from - habit.lasting.0 - 2 * VARIES_AT_MOST);
+            let usual = habit.lasting.0 + VARIES_AT_MOST;
+            let longest = if habit.overruns.is_some() { 2 * usual } else { usual };
+            let first = date(from - longest - VARIES_AT_MOST);
             let last = date(until + VARIES_AT_MOST);
             for day in first.series(1.day()).take_while(|day| *day <= last) {
                 // Any factor of at least 366 gives each day its own key.

@@ -65,7 +65,7 @@
 //!     ha: started                  # managed by HA
 //!     hidden: false                # true: no token sees it
 //!     idle_load: { cpu: 12%, network: 40 kB/s }   # while nobody uses it; also received, disk
-//!     habits:                      # when people use it; also network, chance, varies, knocks
+//!     habits:                      # when people use it; also network, chance, varies, overruns, knocks
 //!       - { days: Mon-Fri, from: "08:00", for: 9h, cpu: 40% }
 //! qdevice: { algorithm: ffsplit, votes: 1, server: 10.0.0.9 }   # also lms, server_on, server_in
 //! tokens:                          # by default root@pam!full with every right

@@ -151,6 +151,14 @@ script: [{ at: 2026-01-06T09:00:00Z, stop_guest: 100 }]
     }
 
     #[test]
+    fn a_use_that_overruns_lasts_twice_as_long() {
+        let world = World::read(&WORLD.replace("for: 2h", "for: 2h, overruns: 100%")).unwrap();
+        let at = |time: &str| format!("2026-01-05T{time}:00Z").parse::<Timestamp>().unwrap();
+
+        assert_eq!(world.uses_of(Vmid(100), at("11:00"), at("23:00")), [at("08:00")..at("12:00")]);
+    }
+
+    #[test]
     fn a_faulty_habit_is_refused_with_its_place() {
         for (right, wrong, part) in [
             ("Mon-Tue", "Moon", "guests[0].habits[0].days"),
