@@ -78,7 +78,7 @@ section! {
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
         /// Activities that delay the host's power-off; set one to `false` to have spot ignore it.
         /// Among them, `stay_tag` means a guest with the tag `spot-stay`, `logins` a person who is
-        /// logged in to the host, and `traffic` what the host sends besides its guests.
+        /// logged in to the host, and `traffic` what the host sends or receives besides its guests.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
         /// The host stays on while one of these checks of `spot.yaml` reports that it is in use.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
