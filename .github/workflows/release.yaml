@@ -57,7 +57,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [stories --close, crash, storm, exhaustive, household, forecast --pairs, disturbances, laws, mutants]
+        part: [stories --close, crash, storm, exhaustive, household, forecast, forecast --pairs, disturbances, laws, upkeep, mutants]
     runs-on: ubuntu-24.04
     # tests/run ends each part sooner, and then still prints its summary.
     timeout-minutes: 150

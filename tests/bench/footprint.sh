@@ -12,7 +12,7 @@ if [ -z "${SPOT:-}" ]; then cargo build --locked --package spot --profile dist >
 spot=$(realpath "${SPOT:-${CARGO_TARGET_DIR:-target}/dist/spot}")
 
 folder=$(mktemp -d)
-cluster= service=
+cluster='' service=''
 finish() {
     if [ -n "$service" ]; then kill "$service" 2>/dev/null || true; fi
     if [ -n "$cluster" ]; then kill "$cluster" 2>/dev/null || true; fi

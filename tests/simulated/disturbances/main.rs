@@ -56,7 +56,7 @@ fn main() {
 
 fn month(seed: u64) -> Trial {
     let name = format!("month-{seed}");
-    let days = if sample::is_full() { MONTH_DAYS } else { SAMPLE_DAYS };
+    let days = sample::size("SPOT_DISTURBANCES_DAYS", SAMPLE_DAYS, MONTH_DAYS);
     Trial::test(name.clone(), move || {
         let mut home = Home::generate(seed, days);
         // Many warnings are sent only after half an hour, so a short backup would hide them.
