@@ -587,7 +587,10 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
     let must_leave =
         |vmid: &Vmid| seen.guests.get(vmid).is_some_and(|guest| hosts.contains(&guest.host));
     let may_have_changed = |question: &&Question| match question {
-        Question::Guest(guest) => must_leave(guest),
+        // A guest elsewhere whose configuration is unreadable may use a storage of these hosts.
+        Question::Guest(guest) => {
+            must_leave(guest) || (!hosts.is_empty() && seen.gap(question).is_some())
+        }
         Question::Permissions | Question::BackupJobs => true,
         Question::QemuMachines(_)
         | Question::HaStatus
@@ -624,4 +627,27 @@ fn one_line(because: Option<&str>) -> Result<Option<String>, CommandReply> {
         ));
     }
     Ok((!clean.is_empty()).then(|| clean.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_model::{Gap, GuestKind, Moment, ObservedGuest, RunState, StampedAnswer};
+
+    use super::*;
+
+    /// The token of a new setup could not read this guest, which may use a storage of host2.
+    #[test]
+    fn a_test_wake_reads_a_guest_of_another_host_again_that_pve_has_refused() {
+        let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Default::default() };
+        let mut seen = Observation::blank(asked);
+        let guest = ObservedGuest::plain(GuestKind::Vm, "host3".into(), RunState::Running);
+        seen.guests.insert(Vmid(300), guest);
+
+        let question = Question::Guest(Vmid(300));
+        let refusal = Gap { what: "guest 300".into(), why: "the token lacks VM.Migrate".into() };
+        seen.answers.insert(question.clone(), StampedAnswer { asked, answer: Err(refusal) });
+
+        let test = Command::Preview { of: Box::new(Command::TestWake { host: "host2".into() }) };
+        assert!(questions_to_refresh(&test, &seen).contains(&question));
+    }
 }
