@@ -4,6 +4,7 @@ use crate::Row;
 
 pub(super) const ROWS: &[Row] = &[
     ("obstacle/needed", "{why}", ""),
+    ("obstacle/standalone", "can run on no other host", "stop guest {guest}"),
     (
         "obstacle/no_restart",
         "is a container, which moves only by a restart, and no rule allows that",

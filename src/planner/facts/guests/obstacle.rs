@@ -60,6 +60,11 @@ pub fn migration_method(
     runs: bool,
     config: &GuestConfiguration,
 ) -> PlanResult<(Migration, bool)> {
+    if seen.standalone.is_some() {
+        return or_shut_down(guest, blocked!("obstacle/standalone", guest = guest.vmid))
+            .intrinsic();
+    }
+
     let mut found = Vec::new();
     if let Err(blocker) = may_restart(guest, runs)
         && let Some(blocked) = blocker.blocked()
@@ -345,7 +350,7 @@ mod tests {
     use std::time::Duration;
 
     use jiff::Timestamp;
-    use spot_model::{Moment, ObservedGuest, RunState, Vmid};
+    use spot_model::{Moment, ObservedGuest, RunState, StandaloneHost, Vmid};
     use spot_policy::text::{PolicyFile, read};
 
     use super::*;
@@ -378,6 +383,26 @@ mod tests {
         migration_method(&seen, guest, true, &config)
             .map(|(_, disks)| disks)
             .map_err(|blocker| blocker.blocked().unwrap().remedy.to_string())
+    }
+
+    #[test]
+    fn nobody_is_told_to_let_a_guest_of_a_standalone_host_migrate() {
+        let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+        let policy = spot_policy::text::must_read("hosts: { host1: { tier: low } }");
+        let ledger = Ledger::default();
+        let mut seen = Observation::blank(now);
+        seen.standalone = Some(StandaloneHost { host: "host1".into(), silent_for: None });
+        let container = ObservedGuest::plain(GuestKind::Ct, "host1".into(), RunState::Running);
+        seen.guests.insert(Vmid(201), container);
+
+        let facts = Facts::new(&policy, &seen, &ledger, now.civil);
+        let guest = facts.guest(Vmid(201)).unwrap();
+        let blocker = migration_method(&seen, guest, true, &Default::default()).unwrap_err();
+        let told = with_missing_rule_remedy(&facts, guest, blocker.blocked().unwrap().clone());
+
+        let told = format!("{}; {}", told.sentence, told.remedy);
+        assert!(told.contains("otherwise: shutdown"), "{told}");
+        assert!(!["move", "migrat", "restart"].iter().any(|word| told.contains(word)), "{told}");
     }
 
     #[test]
