@@ -1,6 +1,8 @@
 //! The answers that change the home itself, so that everything else is calculated from the result:
-//! the tier of a host, and where the QDevice's server runs. Also finds the answers that an earlier
+//! the hours and the tier of a host, and where the QDevice's server runs. Also finds the answers that an earlier
 //! advice has left in the policy.
+
+use std::time::Duration;
 
 use serde_yaml::Value;
 use spot_messages::{list, phrase};
@@ -9,8 +11,8 @@ use spot_model::{HostName, Tier, Vmid};
 use super::answers::{Answers, HostHours, QnetdPlace};
 use super::draft::{DraftEntry, flow, items, single};
 use super::home::{Home, host_of_spot, macs_of};
-use super::needs::answered_hours;
 use super::savings::MEDIUM_WATTS;
+use super::suggestion::Suggestion;
 
 /// The keys of a host that have no effect while it is always on.
 const KEYS_OF_SLEEPERS: [&str; 3] = ["knock", "idle", "upkeep"];
@@ -20,18 +22,18 @@ impl Home {
     pub fn with_answers(&self, answers: &Answers) -> Result<Home, String> {
         let mut home = self.clone();
         for (host, settings) in self.policy.hosts() {
-            let hours = answered_hours(self, answers, host);
-            if hours == Some(HostHours::OnDemand) {
-                home.untouched_hosts.remove(host);
-            }
+            let hours = self.hours_after(answers, host);
             let tier = match hours {
-                None | Some(HostHours::Unchanged) => continue,
-                Some(HostHours::AlwaysOn) => Tier::Low,
+                HostHours::Unchanged => continue,
+                HostHours::AlwaysOn => Tier::Low,
                 // The quorum keeps a host of this tier on only if no other one will do.
-                Some(HostHours::OnDemand) => Tier::High,
-                Some(_) if settings.tier == Tier::Low => Tier::Medium,
-                Some(HostHours::History | HostHours::Off { .. } | HostHours::On(_)) => continue,
+                HostHours::OnDemand => Tier::High,
+                _ if settings.tier == Tier::Low => Tier::Medium,
+                HostHours::History | HostHours::Off { .. } | HostHours::On(_) => settings.tier,
             };
+
+            home.untouched_hosts.remove(host);
+            home.new_hours.insert(host.clone(), hours);
             if tier != settings.tier {
                 home.set_tier(host, tier, answers);
             }
@@ -58,23 +60,45 @@ impl Home {
         Ok(home)
     }
 
+    /// The hours that the owner has given a host, or else those that are suggested. If they leave
+    /// no time that is worth a boot, the host is on demand.
+    fn hours_after(&self, answers: &Answers, host: &HostName) -> HostHours {
+        let answered = answers.hours.get(host).cloned();
+        let hours = answered.unwrap_or_else(|| Suggestion::of(self, answers, host).hours);
+
+        let HostHours::Off { days, from, until } = hours else { return hours };
+        let (windows, _) = days.windows_around(from, until, self.min_on(host));
+        if windows.is_empty() { HostHours::OnDemand } else { hours }
+    }
+
+    pub(super) fn min_on(&self, host: &HostName) -> Duration {
+        self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default()
+    }
+
+    /// Whether this run gives `host` other hours than the present policy does, or its first ones.
+    pub fn has_new_hours(&self, host: &HostName) -> bool {
+        self.new_hours.contains_key(host)
+    }
+
     fn set_tier(&mut self, host: &HostName, tier: Tier, answers: &Answers) {
         let assumes_watts = answers.tariff.assumes_watts(self, host);
         let was_always_on = self.always_on().contains(&host);
         let can_wake = self.policy.host(host).is_some_and(|settings| settings.can_wake());
         let macs = if can_wake { None } else { macs_of(&self.findings, host) };
 
-        let Some(DraftEntry { keys, assumed_keys, .. }) = self.draft.host(host) else { return };
+        let Some(DraftEntry { keys, has_assumed_watts, .. }) = self.draft.host(host) else {
+            return;
+        };
         keys.insert("tier".into(), tier.to_string().into());
 
         // The assumed watts follow from the tier.
-        if assumes_watts && assumed_keys.remove("watts") {
+        if assumes_watts && std::mem::take(has_assumed_watts) {
             keys.shift_remove("watts");
         }
         // On demand means `tier: high`, but does not make the host draw more.
         if assumes_watts && tier == Tier::High && !keys.contains_key("watts") {
             keys.insert("watts".into(), MEDIUM_WATTS.into());
-            assumed_keys.insert("watts".to_owned());
+            *has_assumed_watts = true;
         }
 
         if was_always_on {
@@ -179,7 +203,7 @@ impl Home {
     }
 
     /// Whether the present policy gives `host` a window.
-    pub fn has_windows(&self, host: &HostName) -> bool {
+    pub(super) fn has_windows(&self, host: &HostName) -> bool {
         self.policy.rules().iter().any(|rule| rule.hosts.contains(host) && !rule.run.is_empty())
     }
 

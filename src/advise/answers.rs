@@ -6,7 +6,7 @@ use std::fmt;
 use std::net::Ipv4Addr;
 use std::str::FromStr;
 
-use jiff::civil::{Time, time};
+use jiff::civil::Time;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::quorum::advise::Change;
@@ -14,7 +14,9 @@ use spot_model::{HostName, Vmid};
 
 use super::savings::Tariff;
 pub use super::typed_hours::{HourRange, OnOrOff, TypedHours};
+use super::week::WEEK;
 use super::weekdays::Weekdays;
+use super::windows;
 
 #[derive(Clone, Debug, Default)]
 pub struct Answers {
@@ -26,7 +28,12 @@ pub struct Answers {
     /// possible and harmless for it.
     pub choices_for_all: Vec<ChoiceKind>,
     pub mover: Mover,
+    /// A host that is missing here gets the hours that are suggested for it.
     pub hours: BTreeMap<HostName, HostHours>,
+    /// The guests that the owner has added to those that must stay reachable, or removed from them.
+    pub reachable: BTreeMap<Vmid, Reach>,
+    /// Whether the policy gets a last rule that shuts down new guests.
+    pub last_rule: Option<bool>,
     /// The guest that serves each storage, or that none does.
     pub servers: BTreeMap<String, Option<Vmid>>,
     /// The guests that use the shares of a guest from inside, where PVE cannot see it.
@@ -49,6 +56,13 @@ impl Answers {
         let is_planned = self.vote_change == Some(VoteChange::Qdevice) && !home.has_qdevice();
         self.qnetd.clone().or(is_planned.then_some(QnetdPlace::Outside))
     }
+}
+
+/// Whether a guest must be reachable outside the hours of its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    Always,
+    WithItsHost,
 }
 
 /// The two changes of corosync.conf that let more hosts sleep. They are never combined.
@@ -155,10 +169,6 @@ pub enum HostHours {
 }
 
 impl HostHours {
-    /// What is proposed for a host of which nothing is known.
-    pub const AT_NIGHT: HostHours =
-        HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
-
     /// On in these hours, and otherwise off.
     pub fn on(ranges: Vec<HourRange>) -> HostHours {
         match ranges[..] {
@@ -169,25 +179,42 @@ impl HostHours {
         }
     }
 
-    /// The hours as they are typed at a terminal. Daily hours are given by their shorter part.
-    pub fn with_on_or_off(&self) -> String {
-        match *self {
-            HostHours::Off { days, from, until } if self.is_given_as_hours_on() => {
-                format!("on {}", HourRange { days, from: until, until: from })
+    /// The same hours, or `AlwaysOn` if they fill the week.
+    pub(super) fn or_always_on(self) -> HostHours {
+        match &self {
+            HostHours::On(ranges) if windows::half_hours(ranges).len() == WEEK => {
+                HostHours::AlwaysOn
             }
-            HostHours::Off { .. } => format!("off {self}"),
-            _ => self.to_string(),
+            _ => self,
         }
     }
 
-    /// Whether [`Self::with_on_or_off`] names the hours in which the host is on.
-    pub fn is_given_as_hours_on(&self) -> bool {
+    /// Reads the answer to "When should this host be on?". In contrast to `--off`, bare hours are
+    /// hours on, and `always` and `never` say when it is on.
+    pub fn from_answer(text: &str) -> Result<HostHours, String> {
+        let words: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
+        match words.join(" ").as_str() {
+            "always" | "always on" | "always-on" => Ok(HostHours::AlwaysOn),
+            "never" | "demand" | "on demand" | "on-demand" => Ok(HostHours::OnDemand),
+            "history" | "unchanged" => text.parse(),
+            _ => match TypedHours::read(text)? {
+                TypedHours { state: Some(OnOrOff::Off), .. } => text.parse(),
+                TypedHours { ranges, .. } => Ok(HostHours::on(ranges).or_always_on()),
+            },
+        }
+    }
+
+    /// The text that [`Self::from_answer`] reads as these hours.
+    pub fn as_answer(&self) -> String {
         match *self {
-            HostHours::Off { days, from, until } => {
-                let minutes_off = from.duration_until(until).as_mins().rem_euclid(24 * 60);
-                days == Weekdays::ALL && minutes_off > 12 * 60
+            HostHours::OnDemand => "on demand".to_owned(),
+            HostHours::AlwaysOn => "always on".to_owned(),
+            HostHours::Off { days: Weekdays::ALL, from, until } if from != until => {
+                HourRange { days: Weekdays::ALL, from: until, until: from }.to_string()
             }
-            _ => matches!(self, HostHours::On(_)),
+            HostHours::Off { .. } => format!("off {self}"),
+            HostHours::On(_) => self.to_string().replacen("on ", "", 1),
+            HostHours::History | HostHours::Unchanged => self.to_string(),
         }
     }
 }
@@ -319,7 +346,24 @@ mod tests {
         ] {
             let hours = text.parse::<HostHours>().unwrap();
             assert_eq!(hours.to_string(), meant, "{text}");
-            assert_eq!(hours.with_on_or_off().parse(), Ok(hours), "{text}");
+            let answered = HostHours::from_answer(&hours.as_answer());
+            assert_eq!(answered, Ok(hours.or_always_on()), "{text}");
+        }
+    }
+
+    #[test]
+    fn an_answer_says_when_the_host_is_on_and_an_option_when_it_is_off() {
+        for (answer, option) in [
+            ("17:00-23:00", "23:00-17:00"),
+            ("Mon-Fri 08-17, Sat all day", "on Mon-Fri 08-17, Sat all day"),
+            ("off 01:00-07:00", "01:00-07:00"),
+            ("always", "never"),
+            ("Always  on", "never"),
+            ("0-24", "never"),
+            ("never", "always"),
+            ("on demand", "always"),
+        ] {
+            assert_eq!(HostHours::from_answer(answer), option.parse(), "{answer}");
         }
     }
 }

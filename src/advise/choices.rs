@@ -4,42 +4,56 @@
 use std::collections::BTreeSet;
 
 use spot_model::{GuestKind, Here, HostName, Observation, Vmid};
-use spot_policy::{GuestRule, LocalDisks, Otherwise};
+use spot_policy::{GuestRule, LocalDisks, Otherwise, Qnetd};
 use spot_pve::SurveyedJob;
 
-use super::answers::{ChoiceKind, Mover};
+use super::answers::{ChoiceKind, Mover, Reach};
+use super::dependencies::DeclaredNeeds;
 use super::home::{Home, set_facts};
+use super::last_rule::LastRule;
 use super::roles::EssentialRole;
 
 pub(super) const GIB: u64 = 1 << 30;
 
-/// Why a guest is stopped only if its owner says so.
+/// Why the owner may want a guest to stay reachable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum StopRisk {
+    RunsSpot,
+    RunsQdevice,
     Essential(EssentialRole),
-    TooLittleHistory,
     AlwaysBusy,
-    /// It shows no load, so nobody can tell when it is needed.
-    Quiet,
 }
 
 impl StopRisk {
-    fn of(home: &Home, vmid: Vmid, servers: &BTreeSet<Vmid>) -> Option<StopRisk> {
-        let usage = &home.uses[&vmid];
+    fn of(home: &Home, vmid: Vmid, needs: &DeclaredNeeds) -> Option<StopRisk> {
+        if home.setting.here == Here::Guest(vmid) {
+            return Some(StopRisk::RunsSpot);
+        }
+        if home.policy.quorum().qnetd == Some(Qnetd::Guest(vmid)) {
+            return Some(StopRisk::RunsQdevice);
+        }
+
         let role = EssentialRole::of(&home.findings.seen.guests[&vmid]);
-        match role.or(servers.contains(&vmid).then_some(EssentialRole::Nas)) {
+        let is_always_busy = !home.is_usually_stopped(vmid) && home.uses[&vmid].is_always_busy();
+        match role.or_else(|| needs.role_as_server(home, vmid)) {
             Some(role) => Some(StopRisk::Essential(role)),
-            None if home.is_usually_stopped(vmid) => None,
-            None if !home.has_history(vmid) => Some(StopRisk::TooLittleHistory),
-            None if usage.is_always_busy() => Some(StopRisk::AlwaysBusy),
-            None => (!usage.is_used_at_times()).then_some(StopRisk::Quiet),
+            None => is_always_busy.then_some(StopRisk::AlwaysBusy),
         }
     }
 
     pub fn role(self) -> Option<EssentialRole> {
         match self {
             StopRisk::Essential(role) => Some(role),
-            StopRisk::TooLittleHistory | StopRisk::AlwaysBusy | StopRisk::Quiet => None,
+            StopRisk::RunsSpot | StopRisk::RunsQdevice | StopRisk::AlwaysBusy => None,
+        }
+    }
+
+    pub fn sentence(self) -> String {
+        match self {
+            StopRisk::RunsSpot => "It runs spot.".to_owned(),
+            StopRisk::RunsQdevice => "It runs the QDevice.".to_owned(),
+            StopRisk::Essential(role) => format!("It looks like {}.", role.described()),
+            StopRisk::AlwaysBusy => "It is always busy.".to_owned(),
         }
     }
 }
@@ -58,13 +72,16 @@ pub struct StuckGuest {
     /// Whether `present` is only a default that nobody has decided, so that the proposal may change
     /// it.
     pub is_open: bool,
+    /// The always-on host that has room for it, if it can migrate there live.
+    pub live_target: Option<HostName>,
+    /// What Enter says of it at the question which guests must stay reachable; `None` if that
+    /// question does not list it.
+    pub preselected: Option<Reach>,
     pub chosen: ChoiceKind,
     /// Whether the default has been accepted as the choice. It is then written as a rule. Otherwise
     /// the service would warn that the guest keeps its host on, and the next proposal would change
     /// it.
     pub is_confirmed: bool,
-    /// Whether the guest could leave or stop, but stays because its host stays on anyway.
-    pub is_left_alone: bool,
     /// Whether the guest keeps its host on only because the quorum does so anyway. A later
     /// proposal decides it again.
     pub is_kept_for_vote: bool,
@@ -80,19 +97,43 @@ impl StuckGuest {
         self.possible.contains(&kind) && kind != ChoiceKind::Keep && !is_in_vain
     }
 
+    pub fn role(&self) -> Option<EssentialRole> {
+        self.care.and_then(StopRisk::role)
+    }
+
+    /// Whether it seems to be needed day and night. The service starts a storage server on demand.
+    pub(super) fn looks_essential(&self) -> bool {
+        self.care.is_some() && !self.role().is_some_and(EssentialRole::is_storage_server)
+    }
+
+    /// Whether it would still do its work on the [`target`].
+    pub(super) fn may_move_for_good(&self, home: &Home) -> bool {
+        use EssentialRole::{BackupServer, CameraRecorder, HomeAutomation, Nas, Router};
+        let is_tied_to_host = match self.role() {
+            // Its cables, or its disks, are on this host.
+            Some(Router | Nas | BackupServer) => true,
+            // Its radio stick or its accelerator would stay behind.
+            Some(HomeAutomation | CameraRecorder) => home.devices_left_behind(self.vmid).is_some(),
+            Some(_) | None => false,
+        };
+        !is_tied_to_host
+            && self.frees_host_by(ChoiceKind::MoveOnce)
+            && !loses_backup_on_target(home, self.vmid)
+    }
+
     pub fn is_moved_by_spot(&self, mover: Mover) -> bool {
         let has_rule_to_move = self.present == ChoiceKind::MoveOnce;
         self.chosen == ChoiceKind::MoveOnce && (has_rule_to_move || mover == Mover::Spot)
     }
 }
 
-/// The guests of `hosts`, each with what the present policy does as its choice. `servers` are those
-/// that others need.
-pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -> Vec<StuckGuest> {
+/// The guests of the hosts that may sleep, each with what the present policy does as its choice.
+pub(super) fn stuck(home: &Home, needs: &DeclaredNeeds) -> Vec<StuckGuest> {
+    let sleepers = home.sleepers();
     home.uses
         .keys()
-        .filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host))
-        .map(|vmid| under_present_policy(home, *vmid, StopRisk::of(home, *vmid, servers)))
+        .filter(|vmid| sleepers.contains(&&home.findings.seen.guests[vmid].host))
+        .map(|vmid| under_present_policy(home, *vmid, StopRisk::of(home, *vmid, needs)))
         .collect()
 }
 
@@ -100,10 +141,11 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
     let present = present_choice(home, vmid);
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
+        _ if home.is_standalone() => "can run on no other host".to_owned(),
         Some(_) => forecast.why.to_string(),
         None => "may be unable to move: PVE shows its disks only while its host is on".to_owned(),
     });
-    let is_open = is_undecided(home, vmid, present, care);
+    let is_open = is_undecided(home, vmid, present);
 
     StuckGuest {
         vmid,
@@ -113,9 +155,10 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
         possible: Vec::new(),
         present,
         is_open,
+        live_target: None,
+        preselected: None,
         chosen: present,
         is_confirmed: false,
-        is_left_alone: false,
         is_kept_for_vote: home.is_kept_for_vote(vmid),
         needs_guest_that_stops: false,
     }
@@ -123,22 +166,26 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
 
 /// Whether what the present policy does with a guest is only a default, and not the owner's
 /// decision.
-fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, risk: Option<StopRisk>) -> bool {
-    if home.leaves_alone(&home.findings.seen.guests[&vmid].host) {
+fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind) -> bool {
+    let host = &home.findings.seen.guests[&vmid].host;
+    let is_settled = home.settled_hosts.contains(host);
+    if home.leaves_alone(host) {
+        return false;
+    }
+    if home.is_kept_for_vote(vmid) {
+        return true;
+    }
+    if is_settled && !home.has_new_hours(host) {
         return false;
     }
 
-    let rule = home.rule(vmid);
+    let Some(rule) = home.rule(vmid) else { return true };
     match present {
-        ChoiceKind::Keep => !rule.is_some_and(forbids_moving) || home.is_kept_for_vote(vmid),
-        ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
-        // Before the first advice, a rule for all guests is the guess of `spot init`.
-        ChoiceKind::Stop => {
-            risk.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
-        }
-        // No room is planned for a stopped guest, so it might keep its host on once it runs.
+        ChoiceKind::Keep => !forbids_moving(rule),
+        // A rule for all guests was not written for those of a host that has never slept.
+        ChoiceKind::Stop => !is_settled && LastRule::of(rule).is_some(),
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
-            rule.is_none() && home.is_usually_stopped(vmid)
+            false
         }
     }
 }
@@ -170,9 +217,7 @@ pub(super) fn must_be_named(
     match kind {
         ChoiceKind::Keep => false,
         _ if rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake) => true,
-        ChoiceKind::Stop => {
-            !runs_again || matches!(guest.care, Some(StopRisk::Essential(_) | StopRisk::AlwaysBusy))
-        }
+        ChoiceKind::Stop => !runs_again || guest.care.is_some(),
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
             rule.is_some_and(forbids_moving)
         }
@@ -213,7 +258,7 @@ pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
 }
 
 /// Whether a backup job of a guest would fail on the [`target`], which lacks the job's storage.
-pub(super) fn loses_backup_on_target(home: &Home, vmid: Vmid) -> bool {
+fn loses_backup_on_target(home: &Home, vmid: Vmid) -> bool {
     let seen = &home.findings.seen;
     let Some(target) = target(home) else { return false };
     let pool = seen.guests[&vmid].pool.as_deref();

@@ -1,26 +1,22 @@
 //! What happens to each guest: what the owner has answered, or else what is proposed.
 //!
 //! The planner is asked about every choice, with the rule that it would write. So a choice is
-//! offered only if the service would carry it out. The proposal saves what it can, but stops only
-//! guests whose hours of use are known, those that are usually stopped anyway, and those of a host
-//! that the owner wants only on demand.
+//! offered only if the service would carry it out. A guest migrates if an always-on host can take
+//! it. Any other is shut down with its host, unless it must stay reachable.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::ImmobileGuest;
 
-use super::answers::{Answers, ChoiceKind, HostHours, Mover};
-use super::choices::{self, StopRisk, StuckGuest};
+use super::answers::{Answers, ChoiceKind, Mover, Reach};
+use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::home::{Home, forecasts};
 use super::needs::HostNeeds;
-use super::roles::EssentialRole;
+use super::room::{self, Room};
+use super::rules;
 use super::votes::{self, VoteAdvice};
-use super::{doors, rules};
-
-/// The proposal fills the memory and the storages of the always-on host up to this share.
-const FILLS_AT_MOST: f64 = 0.9;
 
 /// Sets the `possible` choices of every guest. Each kind of choice is tried for all guests at once:
 /// its rules are put in front of the present ones, and the planner forecasts the result.
@@ -82,65 +78,92 @@ pub(super) struct Deciding<'a> {
 }
 
 impl Deciding<'_> {
-    /// Sets the choice of the guests that usually run, and of those that are usually `stopped`.
-    pub fn decide(
-        &self,
-        running: &mut [StuckGuest],
-        stopped: &mut [StuckGuest],
-    ) -> Result<(), String> {
-        let answered = self.apply_answers(running.iter_mut().chain(&mut *stopped).collect())?;
-        self.dependencies.mark_users_of_stopped_guests(running);
-        if !self.answers.takes_proposal {
-            return Ok(());
-        }
+    /// Sets the choice of every guest.
+    pub fn decide(&self, guests: &mut [StuckGuest]) -> Result<(), String> {
+        let answered = self.apply_answers(guests)?;
+        room::find_live_targets(self.home, self.dependencies, guests);
 
-        for guest in running.iter_mut().chain(&mut *stopped) {
-            // What the owner says now takes priority over an earlier choice to keep the host on.
-            // Typed hours say nothing about guests, even if they leave no window.
-            let is_new = self.answers.hours.get(&guest.host) == Some(&HostHours::OnDemand)
-                && !self.home.is_by_request(&guest.host);
-            guest.is_open |= is_new && guest.present == ChoiceKind::Keep;
-        }
+        let mut reachable = BTreeSet::new();
+        for guest in guests.iter_mut().filter(|guest| !answered.contains(&guest.vmid)) {
+            guest.preselected = self.preselected(guest);
+            let changed = self.answers.reachable.get(&guest.vmid).copied();
+            let changed =
+                changed.filter(|reach| guest.preselected.is_some_and(|was| was != *reach));
+            if changed.is_none() && !(guest.is_open && self.answers.takes_proposal) {
+                continue;
+            }
 
-        for guest in
-            stopped.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
-        {
-            if guest.care.is_none() && guest.possible.contains(&ChoiceKind::Stop) {
-                guest.chosen = ChoiceKind::Stop;
-            } else {
-                guest.is_confirmed = true;
+            let may_stop = guest.possible.contains(&ChoiceKind::Stop);
+            match changed.or(guest.preselected) {
+                Some(Reach::WithItsHost) if may_stop => {
+                    guest.chosen = ChoiceKind::Stop;
+                    guest.live_target = None;
+                    guest.is_kept_for_vote = false;
+                }
+                None if guest.live_target.is_some() => {
+                    guest.chosen = ChoiceKind::Move;
+                    guest.is_kept_for_vote = false;
+                }
+                // It cannot be shut down, so it may as well go on migrating.
+                None if guest.present == ChoiceKind::Move => {}
+                Some(_) | None => _ = reachable.insert(guest.vmid),
             }
         }
-
-        let mut room = RoomOnTarget::of(self.home);
-        for vmid in choices::moved(running) {
-            room.reserve(self.home, vmid);
-        }
+        self.dependencies.mark_users_of_stopped_guests(guests);
 
         // A host that is on for its vote comes last, because it sleeps only in place of another.
         let voters = votes::usual_voters(self.home);
-        let mut hosts: Vec<_> = self.votes.may_sleep.iter().collect();
+        let mut hosts = self.home.sleepers();
         hosts.sort_by_key(|host| voters.contains(host));
+
+        let mut room = Room::beside(self.home, guests);
         let mut freed = 0;
         for host in hosts {
-            let mut guests: Vec<_> =
-                running.iter_mut().filter(|guest| guest.host == *host).collect();
             // A change of the votes that is only planned does not count: it may never be made.
-            let may_move_for_good = freed < self.votes.off_together;
-            if self.free_host(&mut guests, &answered, &mut room, may_move_for_good) {
-                freed += 1;
-            }
+            let may_sleep = self.votes.may_sleep.contains(host) && freed < self.votes.off_together;
+            let mut guests: Vec<_> =
+                guests.iter_mut().filter(|guest| guest.host == *host).collect();
+            let is_free = self.keep_reachable(&mut guests, &reachable, &mut room, may_sleep);
+            freed += usize::from(is_free && may_sleep);
         }
 
         Ok(())
     }
 
+    /// What Enter says of a guest at the question which guests must stay reachable. A later run
+    /// preselects what the present policy does.
+    fn preselected(&self, guest: &StuckGuest) -> Option<Reach> {
+        let can_be_asked = guest.possible.contains(&ChoiceKind::Stop) || guest.care.is_some();
+        if guest.live_target.is_some() || !can_be_asked || self.home.leaves_alone(&guest.host) {
+            return None;
+        }
+
+        if !guest.is_open {
+            return match guest.present {
+                ChoiceKind::Stop => Some(Reach::WithItsHost),
+                ChoiceKind::Keep => Some(Reach::Always),
+                _ => self.home.rule(guest.vmid).is_none().then_some(Reach::Always),
+            };
+        }
+
+        // A script takes a storage server away only from a host that it names.
+        let has_chosen_hours = self.answers.hours.contains_key(&guest.host);
+        let must_stay = guest.looks_essential()
+            || guest.is_kept_for_vote
+            || (guest.care.is_some() && !has_chosen_hours);
+        Some(if must_stay { Reach::Always } else { Reach::WithItsHost })
+    }
+
     /// Checks the owner's choices and applies them. Returns the guests that have one.
-    fn apply_answers(&self, all: Vec<&mut StuckGuest>) -> Result<BTreeSet<Vmid>, String> {
+    fn apply_answers(&self, all: &mut [StuckGuest]) -> Result<BTreeSet<Vmid>, String> {
         let mut answered = BTreeSet::new();
         for (vmid, choice) in &self.answers.choices {
             let guest = self.home.label(*vmid);
             let Some(found) = all.iter().find(|guest| guest.vmid == *vmid) else {
+                // These answers keep its host on, so the choice has become needless.
+                if self.home.has_new_hours(&self.home.findings.seen.guests[vmid].host) {
+                    continue;
+                }
                 let why = format!("--choose: {guest} is not a guest that keeps a host on");
                 let remedy = "`spot advise` without --choose lists those guests".to_owned();
                 return Err(format!("{why}; {remedy}"));
@@ -159,14 +182,17 @@ impl Deciding<'_> {
             answered.insert(guest.vmid);
             guest.chosen = choice;
             guest.is_kept_for_vote = false;
-            guest.is_confirmed =
-                matches!(choice, ChoiceKind::Keep | ChoiceKind::Move) && guest.is_open;
+            guest.is_confirmed = matches!(choice, ChoiceKind::Keep | ChoiceKind::Move)
+                && (guest.is_open || self.home.rule(guest.vmid).is_none());
+            guest.is_open = false;
         }
         Ok(answered)
     }
 
     fn choice_for_all(&self, guest: &StuckGuest) -> Option<ChoiceKind> {
-        if guest.present != ChoiceKind::Keep && !guest.is_open {
+        let already_moves =
+            guest.present == ChoiceKind::Move && !self.home.is_usually_stopped(guest.vmid);
+        if already_moves || (guest.present != ChoiceKind::Keep && !guest.is_open) {
             return None;
         }
         let has_hours = self.needs_of(&guest.host).is_some_and(HostNeeds::has_hours);
@@ -187,132 +213,45 @@ impl Deciding<'_> {
         self.needs_of(host).is_some_and(HostNeeds::is_on_demand)
     }
 
-    /// Decides the open guests of one host, and returns whether it can sleep then. If it cannot,
-    /// no guest is moved or stopped in vain.
-    fn free_host(
+    /// Decides those `guests` of one host that must stay `reachable`, and returns whether no guest
+    /// keeps the host on then. Each moves for good if all of them can, and the votes let the host
+    /// sleep. Otherwise they keep it on.
+    fn keep_reachable(
         &self,
         guests: &mut [&mut StuckGuest],
-        answered: &BTreeSet<Vmid>,
-        room: &mut RoomOnTarget,
-        may_move_for_good: bool,
+        reachable: &BTreeSet<Vmid>,
+        room: &mut Room,
+        may_sleep: bool,
     ) -> bool {
+        let usually_runs = |guest: &StuckGuest| !self.home.is_usually_stopped(guest.vmid);
         let mut room_after = room.clone();
-        let mut open = BTreeSet::new();
-        for guest in
-            guests.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
-        {
-            open.insert(guest.vmid);
-            guest.chosen = self.proposed(guest, may_move_for_good);
-            let with_other_votes = self.proposed(guest, true);
-            guest.is_kept_for_vote =
-                guest.chosen == ChoiceKind::Keep && with_other_votes != ChoiceKind::Keep;
-            if guest.chosen == ChoiceKind::MoveOnce && !room_after.reserve(self.home, guest.vmid) {
-                let may_move_for_good = false;
-                guest.chosen = self.proposed(guest, may_move_for_good);
+        let all_can_leave = guests.iter().filter(|guest| usually_runs(guest)).all(|guest| {
+            if !reachable.contains(&guest.vmid) {
+                return guest.chosen != ChoiceKind::Keep;
+            }
+            guest.may_move_for_good(self.home) && room_after.reserve_for_good(self.home, guest.vmid)
+        });
+
+        let mut is_free = all_can_leave;
+        for guest in guests.iter_mut().filter(|guest| reachable.contains(&guest.vmid)) {
+            if all_can_leave && may_sleep && usually_runs(guest) {
+                guest.chosen = ChoiceKind::MoveOnce;
+                guest.is_kept_for_vote = false;
+            } else {
+                guest.chosen = ChoiceKind::Keep;
+                guest.is_confirmed = true;
+                guest.is_kept_for_vote |= all_can_leave && usually_runs(guest);
+                is_free &= !usually_runs(guest);
             }
         }
 
-        if guests.iter().all(|guest| guest.chosen != ChoiceKind::Keep) {
+        if is_free {
             *room = room_after;
-            return true;
         }
-
-        for guest in guests.iter_mut().filter(|guest| open.contains(&guest.vmid)) {
-            guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
-            guest.is_confirmed = !guest.is_left_alone;
-            guest.chosen = ChoiceKind::Keep;
-        }
-        false
-    }
-
-    /// The choice for one guest that harms nobody.
-    fn proposed(&self, guest: &StuckGuest, may_move_for_good: bool) -> ChoiceKind {
-        use ChoiceKind::{Keep, MoveOnce, Stop};
-        let needs = self.needs_of(&guest.host);
-        let has_hours = needs.is_some_and(HostNeeds::has_hours);
-        let is_irregular = needs.is_some_and(|needs| needs.irregular.contains(&guest.vmid));
-        let wakes_on_use = is_irregular && doors::wakes_on_use(self.home, self.answers, guest.vmid);
-
-        let by_preference: &[ChoiceKind] = match guest.care {
-            // Its cables, or its disks, are on this host.
-            Some(StopRisk::Essential(
-                EssentialRole::Router | EssentialRole::Nas | EssentialRole::BackupServer,
-            )) => &[],
-            // Its radio stick would stay behind.
-            Some(StopRisk::Essential(EssentialRole::HomeAutomation))
-                if self.home.devices_left_behind(guest.vmid).is_some() =>
-            {
-                &[]
-            }
-            Some(StopRisk::Essential(_)) => &[MoveOnce],
-            _ if self.is_on_demand(&guest.host) => &[Stop, MoveOnce],
-            Some(_) => &[MoveOnce],
-            None if wakes_on_use || (has_hours && !is_irregular) => &[Stop, MoveOnce],
-            None if has_hours => &[MoveOnce, Stop],
-            None => &[MoveOnce],
-        };
-
-        let may_move = may_move_for_good && !choices::loses_backup_on_target(self.home, guest.vmid);
-        by_preference
-            .iter()
-            .filter(|kind| may_move || **kind != MoveOnce)
-            .find(|kind| guest.frees_host_by(**kind))
-            .copied()
-            .unwrap_or(Keep)
+        is_free
     }
 }
 
 fn choice_words(choices: &[ChoiceKind]) -> String {
     choices.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
-}
-
-/// The bytes that the always-on host can still take.
-#[derive(Clone)]
-pub(super) struct RoomOnTarget {
-    memory: u64,
-    storages: BTreeMap<String, u64>,
-}
-
-impl RoomOnTarget {
-    pub fn of(home: &Home) -> RoomOnTarget {
-        let seen = &home.findings.seen;
-        let target = choices::target(home);
-        let memory = target.and_then(|host| seen.hosts[host].memory);
-        RoomOnTarget {
-            memory: memory
-                .map_or(0, |memory| usable(memory.total_bytes).saturating_sub(memory.used_bytes)),
-            storages: seen
-                .storages
-                .iter()
-                .filter(|storage| Some(&storage.host) == target)
-                .filter_map(|storage| Some((storage.name.clone(), usable(storage.free_bytes?))))
-                .collect(),
-        }
-    }
-
-    /// Reserves the memory and the disk space of a guest, and returns whether it fits.
-    pub fn reserve(&mut self, home: &Home, vmid: Vmid) -> bool {
-        let volumes = home
-            .findings
-            .seen
-            .guest_facts(vmid)
-            .map(|facts| facts.copied_volumes(choices::target(home)))
-            .unwrap_or_default();
-        let has_space = volumes
-            .iter()
-            .all(|(name, bytes)| self.storages.get(name).is_none_or(|free| free >= bytes));
-        if !has_space || self.memory < home.memory_of(vmid) {
-            return false;
-        }
-
-        self.memory -= home.memory_of(vmid);
-        for (name, bytes) in volumes {
-            self.storages.entry(name).and_modify(|free| *free -= bytes);
-        }
-        true
-    }
-}
-
-fn usable(bytes: u64) -> u64 {
-    (bytes as f64 * FILLS_AT_MOST) as u64
 }

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::Vmid;
-use spot_planner::facts::input::storage_servers::{Server, Source, StorageServers};
+use spot_planner::facts::input::storage_servers::{Server, Source, StorageServers, is_pbs};
 use spot_policy::Serves;
 
 use super::answers::{Answers, ChoiceKind};
-use super::choices::{StopRisk, StuckGuest};
+use super::choices::StuckGuest;
 use super::home::Home;
 use super::reading::RemoteStorage;
 use super::roles::EssentialRole;
@@ -90,7 +90,7 @@ impl DeclaredNeeds {
 
         // Only the first advice guesses. Later, a server that is missing in the policy was
         // declined.
-        let may_guess = answers.takes_proposal && !home.was_advised;
+        let may_guess = answers.takes_proposal && home.is_first_run;
         for storage in storages(home) {
             let name = &storage.name;
             let by_search = found_server(home, storage).map(|(vmid, _)| vmid);
@@ -117,34 +117,6 @@ impl DeclaredNeeds {
             found.set_users(home, *server, users);
         }
         found
-    }
-
-    /// Assumes that a NAS for which `stop` is newly chosen is needed by the ordinary guests that
-    /// stop on the same host, unless its users are known. It then starts before them and stops
-    /// after them.
-    pub(super) fn add_likely_users(
-        &mut self,
-        home: &Home,
-        answers: &Answers,
-        guests: &[StuckGuest],
-    ) {
-        let stopped = || guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
-        for nas in stopped()
-            .filter(|guest| guest.care.and_then(StopRisk::role) == Some(EssentialRole::Nas))
-        {
-            let is_known =
-                answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
-            let is_newly_stopped = nas.present != ChoiceKind::Stop || nas.is_open;
-            if is_newly_stopped && !is_known {
-                let users = stopped()
-                    .filter(|guest| {
-                        guest.host == nas.host && guest.care.and_then(StopRisk::role).is_none()
-                    })
-                    .map(|guest| guest.vmid)
-                    .collect();
-                self.set_users(home, nas.vmid, &users);
-            }
-        }
     }
 
     fn set_server(&mut self, storage: &str, server: Option<Vmid>) {
@@ -183,9 +155,21 @@ impl DeclaredNeeds {
             .collect()
     }
 
-    /// The guests that serve a storage, or that another one needs.
-    pub(super) fn needed(&self) -> BTreeSet<Vmid> {
-        self.servers.values().chain(self.needs.values().flatten()).copied().collect()
+    /// What a guest is if it serves a storage, whatever it is called.
+    pub(super) fn role_as_server(&self, home: &Home, vmid: Vmid) -> Option<EssentialRole> {
+        let served = self.served_by(vmid);
+        let holds_only_backups = served.iter().all(|name| is_pbs(&home.findings.seen, name));
+        let role =
+            if holds_only_backups { EssentialRole::BackupServer } else { EssentialRole::Nas };
+        (!served.is_empty()).then_some(role)
+    }
+
+    /// The guests that `user` names under `needs`, or that serve one of its storages.
+    pub(super) fn servers_of(&self, home: &Home, user: Vmid) -> impl Iterator<Item = Vmid> {
+        let facts = home.findings.seen.guest_facts(user);
+        let storages = facts.into_iter().flat_map(|facts| &facts.needed);
+        let named = self.needs.get(&user).into_iter().flatten().copied();
+        storages.filter_map(|storage| self.server_of(storage)).chain(named)
     }
 
     /// The guests that name `server` under `needs`.

@@ -7,7 +7,7 @@ use serde::Serialize;
 use spot_model::door::{OwnAddress, PortRange};
 use spot_model::{Door, DoorTarget, Vmid};
 
-use super::answers::{Answers, ChoiceKind, DoorAnswer};
+use super::answers::{Answers, ChoiceKind, DoorAnswer, HostHours};
 use super::choices::StuckGuest;
 use super::home::Home;
 use super::needs::HostNeeds;
@@ -35,12 +35,6 @@ impl ProposedDoor {
             Some(OwnAddress { address: Some(self.address), ports, ..OwnAddress::default() });
         Door { own_address, ..Door::new(DoorTarget::Guest(self.guest), Door::USUAL_IDLE) }
     }
-}
-
-/// Whether a guest that is off starts when it is used: by a door or a packet that it has, or by a
-/// door that it can get.
-pub(super) fn wakes_on_use(home: &Home, answers: &Answers, vmid: Vmid) -> bool {
-    has_door_or_knock(home, vmid) || possible(home, answers, vmid).is_some()
 }
 
 pub fn has_door_or_knock(home: &Home, vmid: Vmid) -> bool {
@@ -77,6 +71,18 @@ pub fn possible(home: &Home, answers: &Answers, vmid: Vmid) -> Option<ProposedDo
     Some(ProposedDoor { name, guest: vmid, address, ports })
 }
 
+/// Whether a guest is shut down with a host that has just become on demand, and has clients that
+/// would find it off.
+pub fn is_offered(home: &Home, guest: &StuckGuest) -> bool {
+    let vmid = guest.vmid;
+    let has_clients =
+        home.uses[&vmid].has_clients || usual_port(&home.findings.seen.guests[&vmid]).is_some();
+    guest.chosen == ChoiceKind::Stop
+        && home.new_hours.get(&guest.host) == Some(&HostHours::OnDemand)
+        && has_clients
+        && !has_door_or_knock(home, vmid)
+}
+
 /// The doors that the owner has asked for, and those that are proposed.
 pub(super) fn proposed(
     home: &Home,
@@ -95,10 +101,11 @@ pub(super) fn proposed(
 
     if answers.takes_proposal {
         for guest in guests {
-            let stops = guest.chosen == ChoiceKind::Stop && !home.leaves_alone(&guest.host);
+            let is_new = guest.chosen != guest.present || home.has_new_hours(&guest.host);
+            let stops = guest.chosen == ChoiceKind::Stop && is_new;
             let is_answered = answers.doors.contains_key(&guest.vmid);
             let is_worth_a_door = needs.iter().any(|host| host.worth_a_door.contains(&guest.vmid));
-            if stops && !is_answered && is_worth_a_door {
+            if !is_answered && ((stops && is_worth_a_door) || is_offered(home, guest)) {
                 wanted.push(guest.vmid);
             }
         }

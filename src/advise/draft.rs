@@ -5,7 +5,7 @@ mod comments;
 mod generated;
 mod values;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use comments::{CommentedPart, Comments};
@@ -23,7 +23,11 @@ const WINDOW_KEYS: [&str; 3] = ["run", "timezone", "except"];
 /// The keys that make those windows depend on a signal.
 const SIGNAL_KEYS: [&str; 2] = ["when", "cheapest"];
 /// A longer entry is written with one key a line.
-const WIDTH: usize = 100;
+const WIDTH: usize = 120;
+const COMMENT_WIDTH: usize = 100;
+/// The comments beside assumed watts: for a host on one line, and for the key on its own line.
+const ASSUMED_IN_ENTRY: &str = "# The watts are assumed.";
+const ASSUMED_KEY: &str = "# This is assumed. Write the true figure if you know it.";
 /// The indentation of an entry, and that of its keys.
 const ENTRY_INDENT: &str = "  ";
 const KEY_INDENT: &str = "    ";
@@ -34,8 +38,8 @@ pub(super) struct DraftEntry {
     pub keys: Mapping,
     /// The comment that the advice writes above the entry.
     pub comment: String,
-    /// The keys whose values the advice has only assumed, as a comment beside each says.
-    pub assumed_keys: BTreeSet<String>,
+    /// Whether the advice has only assumed the `watts` of a host, as a comment beside them says.
+    pub has_assumed_watts: bool,
     /// The owner's comments on the entry, and on each of its keys.
     entry_comments: Comments,
     key_comments: BTreeMap<String, Comments>,
@@ -77,23 +81,23 @@ impl DraftEntry {
         let mut entry_comments =
             comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
 
+        // These comments are from an earlier advice, not from the owner.
+        let is_assumed =
+            |comments: &mut Comments, mark| comments.beside.take_if(|text| text == mark);
+        let mut has_assumed_watts = is_assumed(&mut entry_comments, ASSUMED_IN_ENTRY).is_some();
+
         let mut key_comments = BTreeMap::new();
-        let mut assumed_keys = BTreeSet::new();
         for key in keys.keys().map(name) {
             let part = CommentedPart::Key(section.into(), number, key.clone());
             let Some(mut found) = comments.remove(&part) else { continue };
-            // This comment is from an earlier advice, not from the owner.
-            if found.beside == Some(assumed_comment()) {
-                found.beside = None;
-                assumed_keys.insert(key.clone());
-            }
+            has_assumed_watts |= is_assumed(&mut found, ASSUMED_KEY).is_some();
             if found.lines().next().is_some() {
                 key_comments.insert(key, found);
             }
         }
 
         let comment = entry_comments.take_generated(place).unwrap_or_default();
-        DraftEntry { keys, comment, assumed_keys, entry_comments, key_comments }
+        DraftEntry { keys, comment, has_assumed_watts, entry_comments, key_comments }
     }
 
     pub fn name(&self) -> String {
@@ -109,10 +113,6 @@ impl DraftEntry {
     fn comment_lines(&self) -> impl Iterator<Item = &String> {
         self.entry_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
     }
-}
-
-fn assumed_comment() -> String {
-    "# This is assumed. Write the true figure if you know it.".to_owned()
 }
 
 /// The entries of the list `section` of a file, `top`. Their comments are taken out of `comments`.
@@ -372,7 +372,11 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
 
     let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
     let fits_one_line = ENTRY_INDENT.len() + whole.len() <= WIDTH;
-    if fits_one_line && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
+    let has_two_comments = entry.has_assumed_watts && comments.beside.is_some();
+    if fits_one_line && entry.key_comments.is_empty() && !has_two_comments {
+        if entry.has_assumed_watts {
+            comments.beside = Some(ASSUMED_IN_ENTRY.to_owned());
+        }
         return write_line(out, ENTRY_INDENT, &whole, &comments);
     }
 
@@ -382,15 +386,15 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
     }
     for (index, (key, value)) in entry.keys.iter().enumerate() {
         let mut key_comments = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
-        if entry.assumed_keys.contains(&name(key)) {
-            key_comments.beside.get_or_insert_with(assumed_comment);
+        if entry.has_assumed_watts && key == "watts" {
+            key_comments.beside.get_or_insert_with(|| ASSUMED_KEY.to_owned());
         }
 
-        let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
-        let line = match rows {
-            Some(_) => format!("{}:", flow(key)),
-            None => format!("{}: {}", flow(key), flow(value)),
-        };
+        let whole = format!("{}: {}", flow(key), flow(value));
+        let is_too_long = KEY_INDENT.len() + whole.len() > WIDTH;
+        let rows =
+            value.as_sequence().filter(|all| is_too_long && all.iter().all(Value::is_mapping));
+        let line = if rows.is_some() { format!("{}:", flow(key)) } else { whole };
         if is_list_item && index == 0 {
             // The first key stands on the line of the dash, which also has the entry's comments.
             comments.append(key_comments);
@@ -403,7 +407,7 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
 }
 
 fn wrapped_comment(sentence: &str) -> Vec<String> {
-    let options = textwrap::Options::new(WIDTH - ENTRY_INDENT.len() - "# ".len())
+    let options = textwrap::Options::new(COMMENT_WIDTH - ENTRY_INDENT.len() - "# ".len())
         .break_words(false)
         .word_splitter(textwrap::WordSplitter::NoHyphenation);
     let words: Vec<String> = sentence.split_whitespace().map(escaped).collect();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde_yaml::{Mapping, Value};
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{
     Answer, Door, GuestConfiguration, GuestHistory, GuestLoad, Here, HostName, LocalVolume,
     Observation, Question, RunState, StampedAnswer, Tier, Vmid, VolumeKind,
@@ -19,9 +19,10 @@ use spot_planner::ledger::Ledger;
 use spot_planner::plan::placement::immobile_guests::for_guest;
 use spot_planner::plan::{ImmobileGuest, plan_without_journal};
 use spot_policy::text::{self, PolicyFile};
-use spot_policy::{GuestRule, GuestTraits, Policy, STOP_TAG};
+use spot_policy::{GuestRule, GuestTraits, Policy};
 
-use super::draft::{Draft, DraftEntry, single};
+use super::answers::HostHours;
+use super::draft::{Draft, DraftEntry};
 use super::hosts::proposed_tier;
 use super::jobs;
 use super::reading::Findings;
@@ -29,8 +30,6 @@ use super::usage::{GuestUse, PresentState, RunPattern};
 
 /// A week, less six hours for the newest step of the history, which PVE has not finished yet.
 pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
-/// The tag in PVE that lets a guest migrate with its disks.
-pub const MOVE_TAG: &str = "spot-move";
 
 /// What the advice needs to know besides the cluster and the policy.
 #[derive(Clone)]
@@ -56,14 +55,19 @@ pub struct Home {
     pub(super) immobile: BTreeMap<Vmid, ImmobileGuest>,
     /// The guests that could not migrate if the policy had no rules for guests.
     pub(super) obstacles: BTreeMap<Vmid, ImmobileGuest>,
-    /// Whether the present policy comes from an earlier advice.
-    pub was_advised: bool,
-    /// The hosts whose hours and `proven` stay as the present policy has them.
+    /// Whether there is no policy yet, or only the guess of `spot init`.
+    pub is_first_run: bool,
+    /// The hours that are answered or suggested. [`Home::with_answers`] fills this in, and leaves
+    /// out the hosts that keep those of the present policy.
+    pub(super) new_hours: BTreeMap<HostName, HostHours>,
+    /// The hosts for which the present policy has decided. Enter changes nothing about them.
     pub(super) settled_hosts: BTreeSet<HostName>,
     /// Those of them for whose guests and backups nothing is proposed either.
     pub(super) untouched_hosts: BTreeSet<HostName>,
-    /// The number of files that the present policy has.
-    pub(super) policy_files: usize,
+    /// The files of the present policy.
+    pub(super) files: Vec<PolicyFile>,
+    /// The text of the draft before anything was changed.
+    pub(super) unchanged_text: String,
     /// Whether the draft, as one file, means what the owner's files do.
     is_draft_faithful: bool,
     /// What the owner's answers have changed besides what they name, one sentence each.
@@ -97,21 +101,24 @@ impl Home {
         complete_backup_jobs(&mut findings.seen, &setting.ledger, Some(&policy));
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
         let uses = guest_uses(&findings, &policy, &setting.ledger, &zone);
-        let was_advised = has_rule_for_tag(&policy, STOP_TAG);
+        let is_first_run = files.is_empty();
+        let settled_hosts = policy.hosts().keys().filter(|_| !is_first_run).cloned().collect();
 
         let mut home = Home {
             findings,
             policy,
             zone,
             setting,
+            unchanged_text: draft.text(),
             draft,
             uses,
             immobile: BTreeMap::new(),
             obstacles: BTreeMap::new(),
-            was_advised,
-            settled_hosts: BTreeSet::new(),
+            is_first_run,
+            new_hours: BTreeMap::new(),
+            settled_hosts,
             untouched_hosts: BTreeSet::new(),
-            policy_files: files.len(),
+            files: files.to_vec(),
             is_draft_faithful,
             notes: Vec::new(),
         };
@@ -126,18 +133,18 @@ impl Home {
         self.obstacles = forecasts(&without_rules, &seen);
     }
 
-    /// Keeps the hours of every host that the present policy has.
-    pub fn keep_hours(&mut self) {
-        self.settled_hosts = self.policy.hosts().keys().cloned().collect();
+    /// Takes the present policy for a guess, so that everything is suggested as in a first run.
+    pub fn start_over(&mut self) {
+        self.is_first_run = true;
+        self.settled_hosts.clear();
     }
 
     /// Proposes nothing for the hosts that the present policy has, or for their guests.
     pub fn advise_only_new_hosts(&mut self) {
-        self.keep_hours();
         self.untouched_hosts = self.settled_hosts.clone();
     }
 
-    pub(super) fn leaves_alone(&self, host: &HostName) -> bool {
+    pub fn leaves_alone(&self, host: &HostName) -> bool {
         self.untouched_hosts.contains(host)
     }
 
@@ -171,44 +178,6 @@ impl Home {
         self.draft.settings.entry("quorum".into()).or_insert(Value::Null)["spare"] = votes.into();
         self.policy = self.draft.policy()?;
         Ok(())
-    }
-
-    /// The home with rules for the tags `spot-stop` and `spot-move`, from which a proposal starts.
-    /// They come after the rules for single guests, and before those for many.
-    pub fn with_rules_for_tags(mut self) -> Result<Home, String> {
-        let stop = DraftEntry::new(
-            phrase!(ADVISE, "rule/stop_tag"),
-            [("match", single("tag", STOP_TAG)), ("otherwise", "shutdown".into())],
-        );
-        let moves = DraftEntry::new(
-            phrase!(ADVISE, "rule/move_tag"),
-            [
-                ("match", single("tag", MOVE_TAG)),
-                ("restart", true.into()),
-                ("local_disks", "move".into()),
-            ],
-        );
-
-        let mut missing = vec![(STOP_TAG, stop)];
-        if self.findings.seen.standalone.is_none() {
-            missing.push((MOVE_TAG, moves));
-        }
-        missing.retain(|(tag, _)| !has_rule_for_tag(&self.policy, tag));
-
-        let at = self
-            .policy
-            .guests
-            .iter()
-            .take_while(|rule| {
-                rule.matches.vmids.is_some()
-                    || rule.matches.name.as_ref().is_some_and(|name| !name.contains('*'))
-            })
-            .count();
-        self.draft.guests.splice(at..at, missing.into_iter().map(|(_, rule)| rule));
-
-        self.policy = self.draft.policy()?;
-        self.immobile = forecasts(&self.policy, &self.awake());
-        Ok(self)
     }
 
     /// A proposal may be saved only if all that it carries over keeps its meaning.
@@ -286,7 +255,7 @@ impl Home {
     }
 
     /// Whether a guest runs only when somebody starts it.
-    pub(super) fn is_usually_stopped(&self, vmid: Vmid) -> bool {
+    pub fn is_usually_stopped(&self, vmid: Vmid) -> bool {
         self.uses[&vmid].runs != RunPattern::WithItsHost
     }
 
@@ -368,6 +337,15 @@ impl Home {
         self.findings.seen.guests.get(&vmid).map(|observed| &observed.host)
     }
 
+    /// The guests that are meant to be used on `host`.
+    pub fn guests_of<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = Vmid> + 'a {
+        self.uses.keys().copied().filter(move |vmid| self.host_of(*vmid) == Some(host))
+    }
+
+    pub fn is_standalone(&self) -> bool {
+        self.findings.seen.standalone.is_some()
+    }
+
     /// `desktop (101)`
     pub fn label(&self, vmid: Vmid) -> String {
         match self.findings.seen.guests.get(&vmid).and_then(|observed| observed.name.as_ref()) {
@@ -447,7 +425,8 @@ fn guest_uses(
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
         let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed));
         let thresholds = rule.and_then(stated_thresholds);
-        uses.insert(*vmid, GuestUse::of(history, state, thresholds, &jobs.unwrap_or_default()));
+        let jobs = jobs.unwrap_or_default();
+        uses.insert(*vmid, GuestUse::of(history, state, thresholds, &jobs, zone));
     }
 
     uses
@@ -457,10 +436,6 @@ fn stated_thresholds(rule: &GuestRule) -> Option<Thresholds> {
     let settings = rule.use_settings()?;
     let is_stated = settings.cpu_percent.is_some() || settings.traffic.is_some();
     is_stated.then(|| Thresholds::of(settings, None, 1, GuestLoad::default()))
-}
-
-fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {
-    policy.guests.iter().any(|rule| rule.matches.tag.as_deref() == Some(tag))
 }
 
 /// The guests that cannot migrate. Those that are stopped are judged as if they ran.

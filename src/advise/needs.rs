@@ -1,4 +1,4 @@
-//! When each host is needed: by the use of its guests, and by PVE's backup and replication jobs.
+//! When each host is needed: the use of its guests, PVE's jobs, and the windows of its hours.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,18 +7,19 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::{exactly, list, phrase};
 use spot_model::{HostName, Vmid};
-use spot_planner::plan::ImmobileGuest;
 use spot_policy::GuestRule;
 use spot_pve::SurveyedJob;
 
-use super::answers::{Answers, HostHours};
+use super::answers::{Answers, HostHours, HourRange};
 use super::home::{ENOUGH_HISTORY, Home};
 use super::jobs::weekly_runs;
-use super::usage::{GuestUse, HALF_HOUR, RunPattern};
-use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
+use super::roles::EssentialRole;
+use super::usage::{Activity, GuestUse, HALF_HOUR, RunPattern};
+use super::week::{DAY, DAYS, HalfHours, WEEK, WeeklyUse, half_hour};
 pub use super::weekdays::WindowText;
+use super::windows;
 
-/// A job that runs more often in a week is not worth a window for each run.
+/// A job that runs more often in a week is not shown in the picture of the week.
 const RUNS_AT_MOST: usize = 14;
 /// A guest that was used this often outside the windows counts as irregular: no hours fit it.
 const IRREGULAR_FROM: usize = 3;
@@ -31,14 +32,14 @@ pub struct HostNeeds {
     pub name: HostName,
     /// How far the history of its guests reaches back.
     pub history_days: u64,
-    /// Without it no hours are proposed.
+    /// Without it no hours are suggested.
     pub enough_history: bool,
     /// Whether the proposal replaces the windows that the host has now.
     pub renewed: bool,
     /// From Monday, one sign for each half hour: `#` regular use, `+` use now and then, `j` a job,
     /// `.` nothing.
     pub week: Vec<DayPicture>,
-    /// The windows that cover the regular use.
+    /// The windows that the proposal gives it.
     pub windows: Vec<WindowText>,
     pub hours_a_week: f64,
     /// What stands out, one sentence each.
@@ -72,33 +73,19 @@ pub struct DayPicture {
 }
 
 /// The needs of every host that may sleep, without the guests that are `moved` away for good.
-pub fn of(home: &Home, answers: &Answers, moved: &BTreeSet<Vmid>) -> Vec<HostNeeds> {
-    home.sleepers().into_iter().map(|host| of_host(home, answers, host, moved)).collect()
+pub(super) fn of(home: &Home, moved: &BTreeSet<Vmid>) -> Vec<HostNeeds> {
+    home.sleepers().into_iter().map(|host| of_host(home, host, moved)).collect()
 }
 
-/// The name of the policy with the hours that the owner has given a host.
-pub(super) fn fixed_hours_policy_name(host: &HostName) -> String {
-    format!("{host}-hours")
-}
-
-/// Whether the hours of a host stay unless the owner gives it others.
-pub fn has_fixed_hours(home: &Home, host: &HostName) -> bool {
-    home.settled_hosts.contains(host)
-        || home.is_by_request(host)
-        || home.policy.rules().iter().any(|rule| rule.name == fixed_hours_policy_name(host))
-}
-
-fn min_on(home: &Home, host: &HostName) -> Duration {
-    home.policy.host(host).map(|settings| settings.min_on).unwrap_or_default()
-}
-
-/// The hours that the owner has given a host. If they leave no time that is worth a boot, the host
-/// is on demand.
-pub(super) fn answered_hours(home: &Home, answers: &Answers, host: &HostName) -> Option<HostHours> {
-    let hours = answers.hours.get(host)?.clone();
-    let HostHours::Off { days, from, until } = hours else { return Some(hours) };
-    let (windows, _) = days.windows_around(from, until, min_on(home, host));
-    Some(if windows.is_empty() { HostHours::OnDemand } else { hours })
+/// The windows for the regular use of a host's guests, without those that are `moved` away for
+/// good. `None` if the history is too short to tell.
+pub(super) fn regular_hours(
+    home: &Home,
+    host: &HostName,
+    moved: &BTreeSet<Vmid>,
+) -> Option<Vec<HourRange>> {
+    let guests = HostGuests::of(home, host, moved);
+    guests.enough_history.then(|| windows::covering(&HostWeek::of(home, host, &guests).needed))
 }
 
 /// A note if the typed hours leave times that get no window, because they are too short.
@@ -110,7 +97,7 @@ pub(super) fn short_windows_note(
     let hours = answers.hours.get(host)?;
     let HostHours::Off { days, from, until } = *hours else { return None };
     let count = |shortest| days.windows_around(from, until, shortest).0.len();
-    let min_on = min_on(home, host);
+    let min_on = home.min_on(host);
     (count(min_on) < count(Duration::ZERO)).then(|| {
         format!(
             "{host} also stays off in the gaps of {hours} that are shorter than its `min_on` of {}.",
@@ -119,18 +106,12 @@ pub(super) fn short_windows_note(
     })
 }
 
-/// Where the hours of a host come from. Those that the owner gave an earlier advice stay.
-fn hours_of(home: &Home, answers: &Answers, host: &HostName, enough_history: bool) -> HostHours {
-    let has_windows = home.has_windows(host);
-    match answered_hours(home, answers, host) {
-        None | Some(HostHours::Unchanged) if home.is_by_request(host) && !has_windows => {
-            HostHours::OnDemand
-        }
-        Some(hours) => hours,
-        None if has_fixed_hours(home, host) => HostHours::Unchanged,
-        None if enough_history || !answers.takes_proposal => HostHours::History,
-        None if has_windows => HostHours::Unchanged,
-        None => HostHours::AT_NIGHT,
+/// Where the hours of a host come from.
+fn hours_of(home: &Home, host: &HostName) -> HostHours {
+    match home.new_hours.get(host) {
+        Some(hours) => hours.clone(),
+        None if home.is_by_request(host) && !home.has_windows(host) => HostHours::OnDemand,
+        None => HostHours::Unchanged,
     }
 }
 
@@ -199,18 +180,20 @@ impl HostWeek {
     fn of(home: &Home, host: &HostName, guests: &HostGuests<'_>) -> HostWeek {
         let mut host_week = HostWeek::default();
         for (vmid, usage) in &guests.timed {
-            let weekly = WeeklyUse::of(&usage.half_hours, &home.zone, is_waited_for(home, **vmid));
-            host_week.needed.extend(weekly.needed());
+            let uses = usage.when(Activity::is_use);
+            let weekly = WeeklyUse::of(&uses, &home.zone, is_waited_for(home, **vmid));
+            // No window is any good for a guest that is needed day and night.
+            let role = EssentialRole::of(&home.findings.seen.guests[vmid]);
+            if role.is_none_or(EssentialRole::is_storage_server) {
+                host_week.needed.extend(weekly.needed());
+            }
             if guests.enough_history {
                 host_week.regular.extend(weekly.regular());
             }
             host_week.ever.extend(weekly.ever());
         }
 
-        let backups = backup_runs(home, host, &guests.all);
-        let jobs_that_need_window = replication_runs(home, host);
-        host_week.jobs = &backups | &jobs_that_need_window;
-        host_week.needed.extend(week::with_margins(&jobs_that_need_window));
+        host_week.jobs = &backup_runs(home, host, &guests.all) | &replication_runs(home, host);
         host_week
     }
 
@@ -227,11 +210,11 @@ impl HostWeek {
     }
 }
 
-fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
+fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
     let guests = HostGuests::of(home, host, moved);
     let enough_history = guests.enough_history;
     let host_week = HostWeek::of(home, host, &guests);
-    let hours = hours_of(home, answers, host, enough_history);
+    let hours = hours_of(home, host);
     let (windows, open) = windows_for(home, host, &hours, enough_history, &host_week.needed);
 
     let mut notes = old_replica_notes(home, host, !open.is_empty());
@@ -239,7 +222,9 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let mut unconfirmed = BTreeSet::new();
     if enough_history {
         for (vmid, usage) in &guests.timed {
-            if usage.known_for() < HABITS_SHOW_AFTER && usage.periods().next().is_some() {
+            if usage.known_for() < HABITS_SHOW_AFTER
+                && usage.periods(Activity::is_use).next().is_some()
+            {
                 unconfirmed.insert(**vmid);
             }
             let times = uses_outside(home, **vmid, &open);
@@ -256,21 +241,9 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         notes.push(format!("In use nearly all the time, and so not shown in the chart: {busy}."));
     }
 
-    let exposed = exposed_guests(home, host, moved, !windows.is_empty());
-    let follows_history = enough_history && hours == HostHours::History;
-    let gains_windows = !windows.is_empty() && present_windows(home, host).is_empty();
-    let harms_nobody = exposed.is_empty() || gains_windows;
-    let renewed = match hours {
-        HostHours::History => enough_history && harms_nobody,
-        HostHours::Off { .. } | HostHours::On(_) | HostHours::OnDemand => true,
-        HostHours::Unchanged | HostHours::AlwaysOn => false,
-    };
-    if follows_history && !renewed {
-        notes.push(format!(
-            "Its present windows stay, because your rules stop {} whenever it sleeps.",
-            list(exposed)
-        ));
-    }
+    // If the history shows no hours, the present windows stay. Otherwise the guests that are shut
+    // down with the host would never run again.
+    let renewed = home.has_new_hours(host) && (hours != HostHours::History || !windows.is_empty());
 
     HostNeeds {
         name: host.clone(),
@@ -295,28 +268,20 @@ fn windows_for(
     enough_history: bool,
     needed: &HalfHours,
 ) -> (Vec<WindowText>, HalfHours) {
+    let of_ranges = |ranges: &[HourRange]| {
+        let text = |range: &HourRange| range.days.window_between(range.from, range.until).0;
+        (ranges.iter().map(text).collect(), windows::half_hours(ranges))
+    };
+
     match hours {
-        HostHours::History if enough_history => {
-            let windows = week::windows(needed);
-            let texts = windows
-                .iter()
-                .map(|window| WindowText { from: window.from(), length: window.length() })
-                .collect();
-            (texts, windows.iter().flat_map(WeeklyWindow::half_hours).collect())
+        HostHours::History if enough_history && !needed.is_empty() => {
+            of_ranges(&windows::covering(needed))
         }
-        HostHours::History | HostHours::OnDemand | HostHours::AlwaysOn => {
-            (Vec::new(), HalfHours::new())
-        }
-        HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
-        HostHours::On(ranges) => {
-            let (windows, open): (Vec<_>, Vec<_>) = ranges
-                .iter()
-                .map(|range| range.days.window_between(range.from, range.until))
-                .unzip();
-            (windows, open.into_iter().flatten().collect())
-        }
+        HostHours::History | HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
+        HostHours::OnDemand | HostHours::AlwaysOn => (Vec::new(), HalfHours::new()),
+        HostHours::On(ranges) => of_ranges(ranges),
         &HostHours::Off { days, from, until } => {
-            days.windows_around(from, until, min_on(home, host))
+            days.windows_around(from, until, home.min_on(host))
         }
     }
 }
@@ -347,31 +312,12 @@ fn history_note(guests: &HostGuests<'_>, hours: &HostHours) -> Option<String> {
     } else {
         let history_days = guests.history_days;
         format!(
-            "PVE has {history_days} days of history for its guests, which is less than a week. No \
-             hours are proposed, and its schedule stays as it is. To choose when it is off, use \
+            "PVE has {history_days} days of history for its guests, which is less than a week. So \
+             its schedule stays as it is. To choose when it is off, use \
              for example `--off 01:00-07:00`."
         )
     };
     Some(note)
-}
-
-/// The labels of the guests that the owner's rules stop with `host`, and whose use does not show in
-/// its windows.
-fn exposed_guests(
-    home: &Home,
-    host: &HostName,
-    moved: &BTreeSet<Vmid>,
-    has_windows: bool,
-) -> Vec<String> {
-    let is_exposed = |forecast: &&ImmobileGuest| {
-        let guest = forecast.guest;
-        let stops = forecast.stops && forecast.host == *host && !moved.contains(&guest);
-        if home.is_usually_stopped(guest) || !stops {
-            return false;
-        }
-        !has_windows || home.uses[&guest].is_always_busy()
-    };
-    home.immobile.values().filter(is_exposed).map(|forecast| home.label(forecast.guest)).collect()
 }
 
 /// Whether the service keeps the host on beyond its window while this guest is in use. That does
@@ -392,7 +338,7 @@ fn uses_outside(home: &Home, vmid: Vmid, open: &HalfHours) -> usize {
             .take(half_hours_to_cover)
             .any(|at| !open.contains(&half_hour(at, &home.zone)))
     };
-    home.uses[&vmid].periods().filter(is_outside).count()
+    home.uses[&vmid].periods(Activity::is_use).filter(is_outside).count()
 }
 
 fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
@@ -444,7 +390,7 @@ fn old_replica_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<Str
         .collect()
 }
 
-/// The runs of a job, if they are few enough to get a window each.
+/// The runs of a job, if they are few enough to be shown.
 fn rare_runs(home: &Home, job: &SurveyedJob) -> Option<HalfHours> {
     runs(home, &job.schedule).filter(|runs| runs.len() <= RUNS_AT_MOST)
 }

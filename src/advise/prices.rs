@@ -9,7 +9,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::Policy;
 
 use super::answers::ChoiceKind;
-use super::choices::{GIB, StopRisk, StuckGuest, target};
+use super::choices::{GIB, StuckGuest, target};
 use super::home::Home;
 use super::needs::HostNeeds;
 use super::savings::Tariff;
@@ -92,14 +92,14 @@ fn describe_usage(home: &Home, guest: &StuckGuest) -> String {
             InUse::NearlyAlways => "The history shows use nearly all the time.",
             InUse::AtTimes => "The history shows use at some hours only.",
             InUse::Never => {
-                "The history shows no load. A quiet service such as DNS may still be needed all \
-                 the time."
+                "The history shows only its idle load. A service such as DNS may still be needed \
+                 all the time."
             }
         }
     } else {
         "There is too little history to tell the hours of use."
     };
-    match guest.care.and_then(StopRisk::role) {
+    match guest.role() {
         Some(role) => format!("{usage} It looks like {}.", role.described()),
         None => usage.to_owned(),
     }

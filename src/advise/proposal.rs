@@ -1,4 +1,4 @@
-//! The proposed policy: the owner's own, with the rules of their choices and windows from the history.
+//! The proposed policy: the owner's own, with the hours and the rules of their answers.
 
 use serde_yaml::{Mapping, Value};
 use spot_messages::phrase;
@@ -10,9 +10,11 @@ use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, Windows};
 use super::home::Home;
 use super::hours::{clock, end_clock};
-use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name, short_windows_note};
+use super::last_rule::LastRule;
+use super::needs::{HostNeeds, WindowText, short_windows_note};
 use super::rules;
 use super::savings::Tariff;
+use super::suggestion::usual_hours_on;
 use super::weekdays::Weekdays;
 
 pub struct Proposal {
@@ -35,12 +37,21 @@ pub(super) fn of(
 
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
-        if !home.settled_hosts.contains(host) && remove_proven(&mut entry.keys) {
+        let is_settled = home.settled_hosts.contains(host);
+        if !is_settled && remove_proven(&mut entry.keys) {
             notes.push(format!(
                 "`proven: true` of {host} is not carried over, so it needs a test wake."
             ));
         }
-        write_watts(entry, home, &answers.tariff, host);
+        if !is_settled || answers.tariff.watts.contains_key(host) || entry.has_assumed_watts {
+            write_watts(entry, home, &answers.tariff, host);
+        }
+
+        let has_got_mac =
+            entry.comment == phrase!(ADVISE, "host/no_mac", host) && settings.can_wake();
+        if is_settled && !home.has_new_hours(host) && !has_got_mac {
+            continue;
+        }
         let hours = needs.iter().find(|needs| needs.name == *host).map(|needs| &needs.hours);
         entry.comment = match settings.tier {
             Tier::Low => phrase!(ADVISE, "host/always_on", host),
@@ -50,8 +61,11 @@ pub(super) fn of(
         };
     }
 
+    notes.extend(needs.iter().filter_map(|host| cron_reminder(home, &host.name)));
     notes.extend(choices::overfull(home, stuck));
-    let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
+    let last_rule = LastRule::added(home, answers);
+    let (guests, lost_values) =
+        rules::proposed(home, stuck, dependencies, answers.mover, last_rule);
     draft.guests = guests;
     notes.extend(lost_values);
 
@@ -67,13 +81,31 @@ pub(super) fn of(
         add_windows(&mut draft, needs, &replaced, &mut notes);
     }
 
-    if home.policy_files > 1 {
-        notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
+    if let [only] = home.files.as_slice()
+        && !home.is_first_run
+        && draft.text() == home.unchanged_text
+    {
+        return Ok(Proposal { text: only.text.clone(), draft, notes });
+    }
+
+    if home.files.len() > 1 {
+        notes.push(format!("Your {} policy files are merged into one.", home.files.len()));
     }
     let date = home.now().to_zoned(home.zone.clone()).date();
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
     notes.extend(home.draft.notes_on_comments_missing_in(&text));
     Ok(Proposal { text, draft, notes })
+}
+
+/// Something else has switched a host that was regularly off before `spot` let it sleep.
+fn cron_reminder(home: &Home, host: &HostName) -> Option<String> {
+    let was_switched = !home.settled_hosts.contains(host) && usual_hours_on(home, host).is_some();
+    was_switched.then(|| {
+        format!(
+            "{host} has been off regularly. If cron jobs turn it off and on, delete them once spot \
+             is active."
+        )
+    })
 }
 
 /// The cluster on an ordinary day, after the owner has run the commands of their choices.
@@ -91,14 +123,12 @@ fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &Host
     }
 
     let is_assumed = tariff.assumes_watts(home, host);
-    entry.assumed_keys.remove("watts");
+    entry.has_assumed_watts = false;
     match tariff.watts_to_write(home, host) {
         Some(watts) => {
             let value = if watts.fract() == 0.0 { (watts as u64).into() } else { watts.into() };
             entry.keys.insert("watts".into(), value);
-            if is_assumed {
-                entry.assumed_keys.insert("watts".to_owned());
-            }
+            entry.has_assumed_watts = is_assumed;
         }
         None if is_assumed => {
             entry.keys.shift_remove("watts");
@@ -138,14 +168,7 @@ fn add_windows(
         ));
     }
 
-    let Some(entry) = entry.as_mut() else {
-        if let Some(entry) = draft.host(host)
-            && entry.comment.is_empty()
-        {
-            entry.comment = phrase!(ADVISE, "host/on_demand", host);
-        }
-        return;
-    };
+    let Some(entry) = entry.as_mut() else { return };
 
     let mut holidays: Vec<_> = replaced.iter().map(|old| old.keys.get("except")).collect();
     holidays.dedup();
@@ -170,18 +193,18 @@ fn add_windows(
 fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
     let host = &needs.name;
     let run = needs.windows.iter().map(|WindowText { from, length }| window(from, ("for", length)));
+    let own_hours = format!("{host}-hours");
     let (name, comment, run) = match needs.hours {
         HostHours::Off { days, from, until } if days != Weekdays::ALL => {
             let from = days.prefix() + &clock(from);
             let until = end_clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
-            (fixed_hours_policy_name(host), comment, run.collect())
+            (own_hours, comment, run.collect())
         }
         HostHours::Off { from, until, .. } => {
-            let from = clock(from);
-            let until = clock(until);
-            let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
-            (fixed_hours_policy_name(host), comment, vec![window(&until, ("to", &from))])
+            let (from, until) = (clock(until), end_clock(from));
+            let comment = phrase!(ADVISE, "policy/own_hours_on", host, from, until);
+            (own_hours, comment, vec![window(&from, ("to", &until))])
         }
         HostHours::On(ref ranges) => {
             let ends = |range: &HourRange| {
@@ -195,7 +218,7 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
                 _ => phrase!(ADVISE, "policy/own_windows", host),
             };
             let run = ranges.iter().map(ends).map(|(from, until)| window(&from, ("to", &until)));
-            (fixed_hours_policy_name(host), comment, run.collect())
+            (own_hours, comment, run.collect())
         }
         HostHours::OnDemand | HostHours::AlwaysOn => return None,
         HostHours::History | HostHours::Unchanged => {

@@ -8,11 +8,16 @@ pub enum EssentialRole {
     Dns,
     Router,
     HomeAutomation,
+    Vpn,
+    ReverseProxy,
+    MailServer,
+    CameraRecorder,
+    KubernetesNode,
     Nas,
     BackupServer,
 }
 
-const ROLES: [(EssentialRole, &str); 5] = [
+const ROLES: [(EssentialRole, &str); 10] = [
     (EssentialRole::Dns, "dns dhcp pihole adguard unbound technitium blocky bind dnsmasq powerdns"),
     (
         EssentialRole::Router,
@@ -22,6 +27,24 @@ const ROLES: [(EssentialRole, &str); 5] = [
         EssentialRole::HomeAutomation,
         "homeassistant haos hass hassio ha openhab iobroker homebridge zigbee zwave mqtt mosquitto",
     ),
+    (
+        EssentialRole::Vpn,
+        "vpn openvpn pivpn wireguard wg wgeasy tailscale headscale netbird zerotier",
+    ),
+    (
+        EssentialRole::ReverseProxy,
+        "proxy reverseproxy proxymanager npm npmplus nginx haproxy traefik caddy swag zoraxy \
+         cloudflared pangolin",
+    ),
+    (
+        EssentialRole::MailServer,
+        "mail email mailserver mailcow mailu smtp imap postfix dovecot stalwart pmg",
+    ),
+    (
+        EssentialRole::CameraRecorder,
+        "nvr cctv camera frigate zoneminder shinobi blueiris motioneye scrypted agentdvr",
+    ),
+    (EssentialRole::KubernetesNode, "kubernetes kube k8s k3s k0s rke2 talos"),
     (
         EssentialRole::Nas,
         "nas truenas freenas openmediavault omv unraid xpenology dsm fileserver samba smb nfs",
@@ -55,14 +78,24 @@ impl EssentialRole {
     }
 
     /// `a DNS server`
-    pub fn described(self) -> String {
+    pub fn described(self) -> &'static str {
         match self {
-            EssentialRole::Dns => "a DNS server".to_owned(),
-            EssentialRole::Router => "a router".to_owned(),
-            EssentialRole::HomeAutomation => "home automation".to_owned(),
-            EssentialRole::Nas => "a NAS".to_owned(),
-            EssentialRole::BackupServer => "a backup server".to_owned(),
+            EssentialRole::Dns => "a DNS server",
+            EssentialRole::Router => "a router",
+            EssentialRole::HomeAutomation => "home automation",
+            EssentialRole::Vpn => "a VPN",
+            EssentialRole::ReverseProxy => "a reverse proxy",
+            EssentialRole::MailServer => "a mail server",
+            EssentialRole::CameraRecorder => "a camera recorder",
+            EssentialRole::KubernetesNode => "a Kubernetes node",
+            EssentialRole::Nas => "a NAS",
+            EssentialRole::BackupServer => "a backup server",
         }
+    }
+
+    /// The service starts such a guest when other guests or backups need it.
+    pub fn is_storage_server(self) -> bool {
+        matches!(self, EssentialRole::Nas | EssentialRole::BackupServer)
     }
 }
 
@@ -74,7 +107,9 @@ fn is_called(guest: &ObservedGuest, word: &str) -> bool {
     guest.name.iter().chain(guest.tags.iter()).any(|name| {
         let name = name.to_lowercase();
         let parts: Vec<_> = name.split(|c: char| !c.is_ascii_alphabetic()).collect();
+        let has_digit = word.contains(|c: char| c.is_ascii_digit());
         parts.contains(&word)
+            || (has_digit && name.contains(word))
             || (word.len() >= SHORTEST_PART_OF_A_WORD && parts.concat().contains(word))
     })
 }
@@ -98,6 +133,12 @@ mod tests {
             ("zigbee2mqtt", Some(HomeAutomation)),
             ("truenas-scale", Some(Nas)),
             ("proxmox-backup-server", Some(BackupServer)),
+            ("wg-easy", Some(Vpn)),
+            ("nginxproxymanager", Some(ReverseProxy)),
+            ("mail01", Some(MailServer)),
+            ("frigate", Some(CameraRecorder)),
+            ("k3s-worker2", Some(KubernetesNode)),
+            ("proxmox-test", None),
             ("jonas-desktop", None),
             ("shared-games", None),
         ] {

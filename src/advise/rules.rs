@@ -3,7 +3,7 @@
 
 use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
-use spot_model::{GuestKind, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::facts::usage::thresholds::Sign;
 use spot_policy::Match;
 
@@ -12,6 +12,7 @@ use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::draft::{self, DraftEntry, single};
 use super::home::Home;
+use super::last_rule::LastRule;
 
 /// A guest whose rule gets other keys.
 struct ChangedRule {
@@ -41,6 +42,7 @@ pub(super) fn proposed(
     stuck: &[StuckGuest],
     dependencies: &DeclaredNeeds,
     mover: Mover,
+    last_rule: Option<LastRule>,
 ) -> (Vec<DraftEntry>, Vec<String>) {
     let mut rules = home.draft.guests.clone();
     let mut notes = Vec::new();
@@ -49,7 +51,16 @@ pub(super) fn proposed(
         let guest = stuck.iter().find(|guest| guest.vmid == vmid);
         let present = home.rule_keys(vmid);
         let mut keys = guest.map_or_else(|| present.clone(), |guest| keys_for(home, guest, mover));
+        let is_caught = last_rule.is_some_and(|rule| rule.catches(home, vmid));
+        if is_caught {
+            shield_from_last_rule(home, vmid, guest, &mut keys);
+        }
         add_dependencies(&mut keys, vmid, dependencies);
+
+        // The last rule says the same.
+        if is_caught && Value::Mapping(keys.clone()) == single("otherwise", "shutdown") {
+            continue;
+        }
 
         let was_kept_for_vote = home.is_kept_for_vote(vmid);
         let is_kept_for_vote = guest.map_or(was_kept_for_vote, |guest| guest.is_kept_for_vote);
@@ -106,7 +117,30 @@ pub(super) fn proposed(
         entry.comment = comment;
         entry
     });
-    (added.chain(rules).collect(), notes)
+    (added.chain(rules).chain(last_rule.map(LastRule::entry)).collect(), notes)
+}
+
+/// Spells out what happens to a guest without a rule whose host may sleep, because the last rule
+/// would otherwise shut it down. `guest` is `None` while it is on an always-on host.
+fn shield_from_last_rule(home: &Home, vmid: Vmid, guest: Option<&StuckGuest>, keys: &mut Mapping) {
+    let Some(host) = home.host_of(vmid).filter(|host| home.sleepers().contains(host)) else {
+        return;
+    };
+    if keys.contains_key("otherwise") || keys.contains_key("prefer") {
+        return;
+    }
+
+    if guest.is_none_or(|guest| guest.chosen == ChoiceKind::Move) {
+        keys.insert("prefer".into(), way_there_and_back(host, guest));
+    } else {
+        keys.insert("otherwise".into(), "keep-awake".into());
+    }
+}
+
+/// The `prefer` of a guest that leaves `host` while that sleeps, and returns.
+fn way_there_and_back(host: &HostName, guest: Option<&StuckGuest>) -> Value {
+    let target = guest.and_then(|guest| guest.live_target.as_ref());
+    [host].into_iter().chain(target).map(HostName::as_str).collect()
 }
 
 /// A rule with these keys that matches the guests by their numbers.
@@ -243,13 +277,14 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
             if guest.present == ChoiceKind::MoveOnce {
                 remove(keys, &["prefer"]);
             }
-            keys.entry("prefer".into()).or_insert(Value::from(vec![guest.host.as_str()]));
+            keys.entry("prefer".into()).or_insert(way_there_and_back(&guest.host, Some(guest)));
             if is_container {
                 keys.insert("restart".into(), true.into());
             }
 
-            let copies_disks =
-                guest.chosen != ChoiceKind::Replicate && guest.chosen != guest.present;
+            let copies_disks = guest.chosen != ChoiceKind::Replicate
+                && guest.chosen != guest.present
+                && guest.live_target.is_none();
             if copies_disks && home.disk_bytes(guest.vmid) > 0 {
                 keys.insert("local_disks".into(), "move".into());
             }
@@ -275,7 +310,7 @@ fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
         let (key, value) = sign.written(Some(threshold));
         (key.into(), value.into())
     };
-    let keys: Mapping = usage.thresholds().into_iter().map(entry).collect();
+    let keys: Mapping = usage.thresholds(&home.zone).into_iter().map(entry).collect();
     (!keys.is_empty()).then_some(Value::Mapping(keys))
 }
 

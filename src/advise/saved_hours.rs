@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::civil::Time;
 use serde_yaml::Value;
 use spot_model::HostName;
-use spot_policy::scalars;
+use spot_policy::{Rule, scalars};
 
 use super::answers::{HostHours, HourRange};
 use super::draft::{items, name};
@@ -15,8 +15,16 @@ use super::weekdays::Weekdays;
 const DAY: Duration = Duration::from_hours(24);
 
 impl Home {
-    /// `None` if `host` has no windows, or if typed hours cannot describe them.
-    pub fn saved_hours(&self, host: &HostName) -> Option<HostHours> {
+    /// `Unchanged` if typed hours cannot describe what the policy says of `host`.
+    pub fn saved_hours(&self, host: &HostName) -> HostHours {
+        let is_reason = |rule: &Rule| !rule.run.is_empty() || rule.when.is_some();
+        if self.always_on().contains(&host) {
+            return HostHours::AlwaysOn;
+        }
+        if !self.policy.rules().iter().any(|rule| rule.hosts.contains(host) && is_reason(rule)) {
+            return HostHours::OnDemand;
+        }
+
         let has_host = |hosts: &Value| items(hosts).iter().any(|item| name(item) == host.as_str());
         let windows: Vec<Value> = self
             .draft
@@ -26,7 +34,7 @@ impl Home {
             .filter_map(|policy| policy.keys.get("run"))
             .flat_map(items)
             .collect();
-        hours_of(&windows)
+        hours_of(&windows).unwrap_or(HostHours::Unchanged)
     }
 }
 
@@ -114,22 +122,22 @@ mod tests {
 
     fn offered(windows: &str) -> Option<String> {
         let windows: Vec<Value> = serde_yaml::from_str(&format!("[{windows}]")).unwrap();
-        hours_of(&windows).map(|hours| hours.with_on_or_off())
+        hours_of(&windows).map(|hours| hours.as_answer())
     }
 
     #[test]
     fn saved_windows_are_offered_as_they_would_be_typed() {
         for (windows, expected) in [
-            ("{ from: '18:00', to: '23:30' }", "on 18:00-23:30"),
-            ("{ from: '07:00', to: '01:00' }", "off 01:00-07:00"),
-            ("{ from: 'Mon-Fri 20:00', for: 6h }", "on Mon-Fri 20:00-02:00"),
+            ("{ from: '18:00', to: '23:30' }", "18:00-23:30"),
+            ("{ from: '07:00', to: '01:00' }", "07:00-01:00"),
+            ("{ from: 'Mon-Fri 20:00', for: 6h }", "Mon-Fri 20:00-02:00"),
             (
                 "{ from: 'Tue-Fri 08:00', for: 10h }, { from: 'Sat 08:00', for: 58h }",
                 "off Mon-Fri 18:00-08:00",
             ),
             (
                 "{ from: 'Mon-Fri 17:00', for: 6h }, { from: 'Sat,Sun 00:00', to: '24:00' }",
-                "on Mon-Fri 17:00-23:00, Sat,Sun 00:00-24:00",
+                "Mon-Fri 17:00-23:00, Sat,Sun 00:00-24:00",
             ),
         ] {
             assert_eq!(offered(windows).as_deref(), Some(expected));

@@ -58,7 +58,7 @@ impl Tariff {
             .hosts
             .iter()
             .find(|(name, _)| name == host.as_str())
-            .is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
+            .is_some_and(|(_, entry)| entry.has_assumed_watts);
         let guesses = [MEDIUM_WATTS, HIGH_WATTS];
         let is_guess = |watts| is_marked && guesses.contains(&watts);
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)

@@ -50,6 +50,9 @@ pub struct HostSummary {
     /// Whether the quorum keeps it on when it would otherwise be off.
     #[serde(skip)]
     pub is_on_for_vote: bool,
+    /// The guests that keep it on, each with a choice that would change that.
+    #[serde(skip)]
+    pub holders: Vec<(Vmid, ChoiceKind)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -229,11 +232,19 @@ impl Summariser<'_> {
         let is_only_for_vote = holders.clone().all(|guest| {
             self.advice.guest(guest.vmid).is_some_and(|guest| self.stays_for_vote(guest))
         });
+        let choices = holders
+            .clone()
+            .filter(|_| !is_only_for_vote)
+            .filter_map(|guest| Some((guest.vmid, self.helpful_choice(guest.vmid)?)))
+            .collect();
         let holders = list(holders.map(|guest| &guest.label));
         let stays_for_ceph = self.advice.ceph_obstacle(self.home, host).is_some();
         let can_sleep = self.hours.contains_key(host) && holders.is_empty() && !stays_for_ceph;
 
         let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
+            _ if !is_only_for_vote && !stays_for_ceph => {
+                (format!("kept on by {holders}"), format!("Stays on for {holders}."), false)
+            }
             None if self.home.sleepers().contains(&host) => (
                 "always on, because the quorum needs its vote".to_owned(),
                 "Always on for the quorum.".to_owned(),
@@ -243,11 +254,8 @@ impl Summariser<'_> {
             Some(_) if stays_for_ceph => {
                 ("kept on by Ceph".to_owned(), "Stays on for Ceph.".to_owned(), false)
             }
-            Some(week) if !can_sleep && is_only_for_vote => {
+            Some(week) if !can_sleep => {
                 (format!("kept on by {holders}"), week.sentence_of_constant_voter(), true)
-            }
-            Some(_) if !can_sleep => {
-                (format!("kept on by {holders}"), format!("Stays on for {holders}."), false)
             }
             // Without the report of a host, it is unknown whether hosts may take turns.
             Some(week)
@@ -263,13 +271,19 @@ impl Summariser<'_> {
             Some(week) => (week.described(), week.sentence(host), week.is_on_for_vote()),
         };
 
-        HostSummary { name: host.clone(), can_sleep, hours, sentence, is_on_for_vote }
+        HostSummary {
+            name: host.clone(),
+            can_sleep,
+            hours,
+            sentence,
+            is_on_for_vote,
+            holders: choices,
+        }
     }
 
     /// Whether a guest was left in place for the votes, and those have not changed since.
     fn stays_for_vote(&self, guest: &StuckGuest) -> bool {
-        let votes = &self.advice.votes;
-        guest.is_kept_for_vote && votes.off_together < votes.may_sleep.len()
+        guest.is_kept_for_vote && self.advice.votes.off_together < self.home.sleepers().len()
     }
 
     fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
@@ -349,29 +363,22 @@ impl Summariser<'_> {
             _ if guest.chosen == ChoiceKind::MoveOnce => {
                 (GuestFate::MovedOnce, format!("You move it to {target} permanently."))
             }
-            _ if guest.is_left_alone => {
-                return (
-                    GuestFate::RunsOn,
-                    format!("Keeps running, because {host} stays on anyway."),
-                );
-            }
             Some(forecast) if forecast.stops => {
                 (GuestFate::Off, format!("Shuts down with {host}{when}."))
             }
             Some(_) => (GuestFate::KeepsHostOn, format!("Keeps {host} on.")),
             None => {
-                let moves = if is_container { "Restarts on" } else { "Migrates live to" };
-                let sentence = format!("{moves} another host before {host} sleeps{when}.");
+                let target = guest.live_target.as_ref().map_or("another host", HostName::as_str);
+                let sentence = if is_container {
+                    format!("Restarts on another host before {host} sleeps{when}.")
+                } else {
+                    format!("Migrates live to {target} before {host} sleeps, and returns.")
+                };
                 return (GuestFate::Migrates, sentence);
             }
         };
 
-        let risk = guest.care.map(|risk| match risk {
-            StopRisk::Essential(role) => format!("It looks like {}.", role.described()),
-            StopRisk::TooLittleHistory => "Its use is not known yet.".to_owned(),
-            StopRisk::AlwaysBusy => "It is always busy.".to_owned(),
-            StopRisk::Quiet => "It shows no load, so its use is unknown.".to_owned(),
-        });
+        let risk = guest.care.map(StopRisk::sentence);
         (fate, [sentence].into_iter().chain(risk).collect::<Vec<_>>().join(" "))
     }
 
@@ -414,8 +421,9 @@ impl Summariser<'_> {
             if !users.is_empty() {
                 let guest = &server.label;
                 found.push(format!(
-                    "{guest} keeps running for {users}. It stops only when no running guest needs \
-                     it."
+                    "{guest} keeps {} on for {users}. It stops only when no running guest needs it, \
+                     so shut those down too, or move their data.",
+                    server.host
                 ));
             }
         }
@@ -423,31 +431,47 @@ impl Summariser<'_> {
         found
     }
 
-    /// Why a guest keeps its host on whatever is chosen for it, if it does.
-    fn why_no_choice_helps(&self, guest: &StuckGuest) -> Option<String> {
-        let seen = &self.home.findings.seen;
-        let always_runs = |user: &Vmid| {
-            seen.guests.get(user).is_some_and(|guest| {
+    /// A guest on a host that never sleeps that needs this one.
+    fn constant_user(&self, vmid: Vmid) -> Option<Vmid> {
+        self.needs.users_of(vmid).find(|user| {
+            self.home.findings.seen.guests.get(user).is_some_and(|guest| {
                 guest.status.may_run() && !self.advice.votes.may_sleep.contains(&guest.host)
             })
-        };
+        })
+    }
 
+    /// The first choice with which a guest would no longer keep its host on.
+    fn helpful_choice(&self, vmid: Vmid) -> Option<ChoiceKind> {
+        use ChoiceKind::{Move, MoveOnce, Replicate, Restart, Stop};
+        let guest = self.advice.guest(vmid)?;
         // A guest is not stopped under one that needs it, whatever its rule says.
-        let user = self.needs.users_of(guest.vmid).find(always_runs);
-        let helps = |kind: &ChoiceKind| {
-            let interrupts = matches!(kind, ChoiceKind::Stop | ChoiceKind::Restart);
-            guest.frees_host_by(*kind) && !(interrupts && user.is_some())
-        };
-        if guest.possible.iter().any(helps) {
+        let is_needed = self.constant_user(vmid).is_some();
+        [Stop, MoveOnce, Move, Replicate, Restart].into_iter().find(|kind| {
+            guest.frees_host_by(*kind) && !(is_needed && matches!(kind, Stop | Restart))
+        })
+    }
+
+    /// Why a guest keeps its host on whatever is chosen for it, if it does.
+    fn why_no_choice_helps(&self, guest: &StuckGuest) -> Option<String> {
+        let vmid = guest.vmid;
+        if self.helpful_choice(vmid).is_some() {
             return None;
         }
 
-        let stays = format!("{} stays on for {}", guest.host, self.home.label(guest.vmid));
-        Some(match user {
-            Some(user) => {
-                format!("{stays}, because {} needs it all the time.", self.home.label(user))
-            }
-            None => format!("{stays}, which can neither stop nor move."),
+        let observed = &self.home.findings.seen.guests[&vmid];
+        let stays = format!("{} stays on for {}", guest.host, self.home.label(vmid));
+        Some(match self.constant_user(vmid) {
+            Some(user) => format!(
+                "{stays}, because {} needs it all the time. To change that, move the data of that \
+                 guest to another storage.",
+                self.home.label(user)
+            ),
+            None if observed.ha.is_some() => format!(
+                "{stays}, which HA would start again. `ha-manager remove {}:{vmid}` lets spot shut \
+                 it down.",
+                observed.kind
+            ),
+            None => format!("{stays}, which spot can neither shut down nor take elsewhere."),
         })
     }
 }

@@ -25,6 +25,7 @@ use super::home::Home;
 use super::jobs::longest_backup;
 use super::prices::link_speed;
 use super::proposal::after_choices;
+use super::usage::Activity;
 use super::votes;
 use super::whole::WholeAdvice;
 
@@ -78,6 +79,9 @@ pub struct PlayedHost {
     pub hours_on_for: BTreeMap<OnFor, f64>,
     /// The block that kept it on the longest.
     pub blocked_by: Option<String>,
+    /// What would end that block.
+    #[serde(skip)]
+    pub remedy: Option<String>,
     /// The guest of that block, if it cannot leave.
     #[serde(skip)]
     pub blocking_guest: Option<Vmid>,
@@ -87,6 +91,7 @@ pub struct PlayedHost {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct SeenBlock {
     sentence: String,
+    remedy: String,
     /// The guest that cannot leave, if the block is about one.
     guest: Option<Vmid>,
 }
@@ -142,7 +147,9 @@ impl Trial {
 
         world["timezone"] = json!(home.zone.iana_name());
         world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
-        assumed.push(format!("Migrations copy {} MB/s.", link_speed(&policy) / 1_000_000));
+        if !home.is_standalone() {
+            assumed.push(format!("Migrations copy {} MB/s.", link_speed(&policy) / 1_000_000));
+        }
 
         match longest_backup(&seen) {
             Some(lasts) => {
@@ -266,6 +273,14 @@ impl Trial {
 }
 
 impl PlayedWeek {
+    /// Nobody misses a guest that is off at the time of its own night job.
+    pub fn forget_missed_jobs(&mut self, home: &Home) {
+        self.missed.retain(|missed| {
+            let overlaps = |(from, until)| from < missed.until && missed.from < until;
+            uses(home, missed.guest, self.from, Activity::is_use).any(overlaps)
+        });
+    }
+
     /// The copy has stand-ins for devices, mounts and the names of disks, which the owner would
     /// look for in vain. So a block that quotes one is replaced by the obstacle in the real
     /// cluster.
@@ -281,10 +296,13 @@ impl PlayedWeek {
             {
                 // The rules of a policy that is judged may have removed the first obstacle.
                 let why = match home.immobile.get(&guest) {
-                    Some(remaining) if advice.proposal.is_none() => remaining.why.to_string(),
+                    Some(remaining) if advice.proposal.is_none() && !home.is_standalone() => {
+                        remaining.why.to_string()
+                    }
                     Some(_) | None => why.clone(),
                 };
                 host.blocked_by = Some(format!("{} {why}", home.label(guest)));
+                host.remedy = None;
             }
         }
     }
@@ -387,24 +405,29 @@ fn add_requests(policy: &mut Policy, home: &Home, advice: &WholeAdvice, assumed:
     }
 }
 
-/// The uses of a guest in the week after `from`.
-fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Timestamp, Timestamp)> {
+/// The times in the week after `from` in which the activity of a guest `counts`.
+fn uses(
+    home: &Home,
+    vmid: Vmid,
+    from: Timestamp,
+    counts: fn(Activity) -> bool,
+) -> impl Iterator<Item = (Timestamp, Timestamp)> {
     home.uses
         .get(&vmid)
         .into_iter()
-        .flat_map(|usage| usage.periods())
+        .flat_map(move |usage| usage.periods(counts))
         .map(move |(begins, ends)| (begins.max(from), ends.min(from + WEEK)))
         .filter(|(begins, ends)| begins < ends)
 }
 
-/// Gives a guest of the copy each recorded use as a weekly habit.
+/// Gives a guest of the copy each recorded use and night job as a weekly habit.
 fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) {
     let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
     let Some(usage) = home.uses.get(&vmid) else { return };
     let Some(observed) = home.findings.seen.guests.get(&vmid) else { return };
     let knocks = policy.guest_rule(&GuestTraits::of(vmid, observed)).is_some_and(|rule| rule.knock);
 
-    let habit = |(begins, ends): (Timestamp, Timestamp)| {
+    let habit = |(begins, ends): (Timestamp, Timestamp), knocks: bool| {
         let local = begins.to_zoned(home.zone.clone());
         json!({
             "days": local.strftime("%a").to_string(),
@@ -415,7 +438,9 @@ fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) 
             "knocks": knocks,
         })
     };
-    guest["habits"] = uses(home, vmid, from).map(habit).collect();
+    let by_people = uses(home, vmid, from, Activity::is_use).map(|time| habit(time, knocks));
+    let own_jobs = uses(home, vmid, from, |activity| activity == Activity::OwnJob);
+    guest["habits"] = by_people.chain(own_jobs.map(|time| habit(time, false))).collect();
 }
 
 /// Events that give each guest the memory that it really uses.
@@ -448,7 +473,7 @@ fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duratio
         .guests
         .iter()
         .filter(is_behind)
-        .flat_map(|(vmid, _)| uses(home, *vmid, from))
+        .flat_map(|(vmid, _)| uses(home, *vmid, from, Activity::is_use))
         .flat_map(|(begins, ends)| {
             std::iter::successors(Some(begins), move |at| Some(*at + every))
                 .take_while(move |at| *at < ends)
@@ -517,6 +542,7 @@ impl CauseCounter {
             hours_off: hours(off),
             hours_on_for,
             blocked_by: block.map(|block| block.sentence.clone()),
+            remedy: block.map(|block| block.remedy.clone()).filter(|remedy| !remedy.is_empty()),
             blocking_guest: block.and_then(|block| block.guest),
         }
     }
@@ -536,7 +562,8 @@ fn cause(host: &HostView) -> HostCause {
         (Some(cause), _) => (cause, None),
         (None, Some(block)) => {
             let guest = if block.code == BlockCode::GuestStays { block.guest } else { None };
-            (OnFor::Blocked, Some(SeenBlock { sentence: block.sentence.clone(), guest }))
+            let (sentence, remedy) = (block.sentence.clone(), block.remedy.to_string());
+            (OnFor::Blocked, Some(SeenBlock { sentence, remedy, guest }))
         }
         (None, None) => (OnFor::Changes, None),
     };

@@ -1,18 +1,24 @@
 //! When a guest was in use, by its history.
 //!
 //! What counts as load is the service's judgement, by the thresholds of the guest's rule. If the
-//! rule has none, they are set well above the guest's idle level, and the proposal writes them into
-//! the rule. A guest that its owner starts for some hours is in use for as long as it runs, and so
+//! rule has none, they are set well above the guest's idle level, so that light use shows too.
+//! A guest that its owner starts for some hours is in use for as long as it runs, and so
 //! is one with a constant load that the service would count as use, and above which no use shows.
+
+#[cfg(test)]
+mod tests;
 
 use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_model::{GuestHistory, GuestLoad, HistoryStep, StepState};
 use spot_planner::facts::usage::idle_level;
 use spot_planner::facts::usage::thresholds::{Sign, Thresholds};
 use spot_policy::UseSettings;
+
+use super::week::WeeklyUse;
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
 /// A shorter burst of load is a timer or an update, and no use. In a step of more than an hour, a
@@ -29,6 +35,37 @@ const ALWAYS: f64 = 0.9;
 const LONGER_THAN_A_USE: Duration = Duration::from_hours(10);
 /// A backup may take this much longer than the longest one that PVE still lists.
 const BACKUP_SLACK: f64 = 1.25;
+/// Before this hour, load without network traffic is a guest's own maintenance.
+const NIGHT_ENDS: i8 = 6;
+/// A guest has a client if it exchanges this much more over the network than when it is idle.
+const CLIENT_BYTES_PER_SECOND: f64 = 10_000.0;
+/// An idle load stays below this multiple of its level.
+const IDLE_WAVERS_UP_TO: f64 = 1.5;
+/// The lower threshold for a guest that regularly sends less than the default, such as speech.
+const LIGHT_SENT_BYTES_PER_SECOND: u64 = 20_000;
+
+/// What a guest did in a half hour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Activity {
+    /// PVE has no record, as when its host was off.
+    Unknown,
+    Idle,
+    /// Load of CPU and disk alone at night, for which nobody needs a window.
+    OwnJob,
+    Use,
+    /// A use that the service would see only with a lower threshold for this sign.
+    LightUse(Sign),
+}
+
+impl Activity {
+    pub fn is_use(self) -> bool {
+        matches!(self, Activity::Use | Activity::LightUse(_))
+    }
+
+    pub fn is_load(self) -> bool {
+        self.is_use() || self == Activity::OwnJob
+    }
+}
 
 /// How a guest usually runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -54,8 +91,8 @@ pub(super) enum PresentState {
 #[derive(Clone, Debug, Default)]
 pub(super) struct GuestUse {
     pub runs: RunPattern,
-    /// Each half hour since PVE first saw it, and whether it was in use then.
-    pub half_hours: Vec<(Timestamp, bool)>,
+    /// Each half hour since PVE first saw it, and what it did then.
+    pub half_hours: Vec<(Timestamp, Activity)>,
     /// The length of the newest step.
     pub step: Duration,
     /// What it draws while it is not in use.
@@ -64,7 +101,10 @@ pub(super) struct GuestUse {
     defaults: Thresholds,
     /// Whether its idle level counts as load, and no use shows above it.
     has_constant_load: bool,
-    /// The average while it was in use.
+    /// Whether a client has used it over the network.
+    pub has_clients: bool,
+    /// What it draws while it is in use. For the processors that is the busiest minute of each
+    /// step, because the average of work in bursts is below the thresholds that the bursts reach.
     pub load: GuestLoad,
     /// The average while it ran.
     pub memory_bytes: Option<u64>,
@@ -78,6 +118,7 @@ impl GuestUse {
         state: PresentState,
         stated: Option<Thresholds>,
         jobs: &[Range<Timestamp>],
+        zone: &TimeZone,
     ) -> GuestUse {
         let samples = &history.steps;
         let first = samples.iter().position(|sample| sample.state != StepState::Unknown);
@@ -95,22 +136,32 @@ impl GuestUse {
         let shows_use = started_for_use.contains(&true) || loaded.contains(&true);
         let has_constant_load = stated.unwrap_or(defaults).is_load(&idle) && !shows_use;
 
+        let light = light_signs(samples, &loaded, idle, stated.unwrap_or(defaults));
+
         let mut half_hours = Vec::new();
         let mut loads = Vec::new();
         let mut memory = Vec::new();
-        for ((sample, started), loaded) in samples.iter().zip(started_for_use).zip(loaded) {
-            let mut used = false;
-            if let StepState::Running { average, memory_bytes, .. } = sample.state {
-                used = started || loaded || has_constant_load;
-                if used {
-                    loads.push(average);
-                }
-                if let Some(bytes) = memory_bytes {
-                    memory.push(bytes as f64);
+        for (index, sample) in samples.iter().enumerate() {
+            let mut activity = Activity::Idle;
+            let mut may_be_own_job = false;
+            match sample.state {
+                StepState::Unknown => activity = Activity::Unknown,
+                StepState::Stopped => {}
+                StepState::Running { average, peak, memory_bytes } => {
+                    if started_for_use[index] || loaded[index] || has_constant_load {
+                        activity = light[index].map_or(Activity::Use, Activity::LightUse);
+                        may_be_own_job = !started_for_use[index] && !has_client(&average, &idle);
+                        loads.push(GuestLoad { cpu: peak.cpu, ..average });
+                    }
+                    memory.extend(memory_bytes.map(|bytes| bytes as f64));
                 }
             }
+
             let starts = std::iter::successors(Some(sample.from), |at| Some(*at + HALF_HOUR));
-            half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));
+            half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| {
+                let is_own_job = may_be_own_job && zone.to_datetime(at).hour() < NIGHT_ENDS;
+                (at, if is_own_job { Activity::OwnJob } else { activity })
+            }));
         }
 
         let last = samples.iter().rfind(|sample| sample.state != StepState::Unknown);
@@ -134,15 +185,49 @@ impl GuestUse {
         };
         let memory_bytes = mean(memory.into_iter()).map(|bytes| bytes as u64);
         let step = samples.last().map(HistoryStep::length).unwrap_or_default();
-        GuestUse { runs, half_hours, step, idle, defaults, has_constant_load, load, memory_bytes }
+        let has_clients = loads.iter().any(|load| has_client(load, &idle));
+        GuestUse {
+            runs,
+            half_hours,
+            step,
+            idle,
+            defaults,
+            has_constant_load,
+            has_clients,
+            load,
+            memory_bytes,
+        }
     }
 
-    /// The thresholds that tell its use from its idling, if its history shows both, as far as they
-    /// differ from its defaults.
-    pub fn thresholds(&self) -> Vec<(Sign, u64)> {
+    /// The thresholds that its rule needs: higher ones where its idle load reaches a default, and
+    /// lower ones where the defaults would miss its regular use.
+    pub fn thresholds(&self, zone: &TimeZone) -> Vec<(Sign, u64)> {
         let advised = self.defaults.advised(&self.idle).filter(|_| self.is_used_at_times());
-        let differs = |advised: &(Sign, u64)| self.defaults.shown().all(|usual| usual != *advised);
-        advised.into_iter().flat_map(Thresholds::shown).filter(differs).collect()
+        let Some(advised) = advised else { return Vec::new() };
+        let is_regularly_missed = |sign| {
+            let light_use = self.when(|activity| activity == Activity::LightUse(sign));
+            !WeeklyUse::of(&light_use, zone, true).regular().is_empty()
+        };
+
+        let mut needed: Vec<_> = advised
+            .shown()
+            .filter(|(sign, _)| self.defaults.is_reached(*sign, &self.idle))
+            .collect();
+        needed.extend(light_thresholds(&self.idle, self.defaults).into_iter().flat_map(
+            |thresholds| thresholds.shown().filter(|(sign, _)| is_regularly_missed(*sign)),
+        ));
+
+        // Either key for traffic also switches off the default for what a guest receives.
+        let names_traffic = needed.iter().any(|(sign, _)| *sign != Sign::Cpu);
+        if self.defaults.is_reached(Sign::Received, &self.idle) && !names_traffic {
+            needed.extend(self.defaults.shown().filter(|(sign, _)| *sign == Sign::Traffic));
+        }
+        needed
+    }
+
+    /// Each half hour of its history, and whether its activity `counts`.
+    pub fn when(&self, counts: impl Fn(Activity) -> bool) -> Vec<(Timestamp, bool)> {
+        self.half_hours.iter().map(|(at, activity)| (*at, counts(*activity))).collect()
     }
 
     /// How far its history reaches back.
@@ -152,7 +237,8 @@ impl GuestUse {
 
     /// The share of its history in which it was in use.
     pub fn share(&self) -> f64 {
-        mean(self.half_hours.iter().map(|(_, used)| f64::from(u8::from(*used)))).unwrap_or_default()
+        let loads = self.half_hours.iter().map(|(_, activity)| activity.is_load());
+        mean(loads.map(f64::from)).unwrap_or_default()
     }
 
     pub fn is_always_busy(&self) -> bool {
@@ -164,13 +250,58 @@ impl GuestUse {
         self.share() > 0.0 && !self.is_always_busy()
     }
 
-    /// The start and end of each use.
-    pub fn periods(&self) -> impl Iterator<Item = (Timestamp, Timestamp)> {
+    /// The start and end of each time in which its activity `counts`.
+    pub fn periods(
+        &self,
+        counts: fn(Activity) -> bool,
+    ) -> impl Iterator<Item = (Timestamp, Timestamp)> {
         self.half_hours
-            .chunk_by(|(_, used), (_, next)| used == next)
-            .filter(|run| run[0].1)
+            .chunk_by(move |(_, activity), (_, next)| counts(*activity) == counts(*next))
+            .filter(move |run| counts(run[0].1))
             .map(|run| (run[0].0, run[run.len() - 1].0 + HALF_HOUR))
     }
+}
+
+fn has_client(average: &GuestLoad, idle: &GuestLoad) -> bool {
+    let network = |load: &GuestLoad| load.sent_per_second + load.received_per_second;
+    network(average) >= network(idle) * IDLE_WAVERS_UP_TO + CLIENT_BYTES_PER_SECOND
+}
+
+/// The thresholds below the `defaults` that are still well above a guest's `idle` level. `traffic`
+/// is never among them, because it includes what a guest writes to its logs.
+fn light_thresholds(idle: &GuestLoad, defaults: Thresholds) -> Option<Thresholds> {
+    let advised = defaults.advised(idle)?;
+    let is_silent = idle.sent_per_second * 4.0 <= LIGHT_SENT_BYTES_PER_SECOND as f64;
+    Some(Thresholds {
+        cpu_percent: advised.cpu_percent.filter(|_| advised.cpu_percent < defaults.cpu_percent),
+        sent_per_second: is_silent.then_some(LIGHT_SENT_BYTES_PER_SECOND),
+        ..Thresholds::default()
+    })
+}
+
+/// For each step of a use that the service would miss with its `thresholds`, the sign whose light
+/// threshold shows that use.
+fn light_signs(
+    samples: &[HistoryStep],
+    loaded: &[bool],
+    idle: GuestLoad,
+    thresholds: Thresholds,
+) -> Vec<Option<Sign>> {
+    let light = light_thresholds(&idle, thresholds).unwrap_or_default();
+    let steps: Vec<_> = samples.iter().zip(loaded).collect();
+
+    let mut signs = Vec::new();
+    for run in steps.chunk_by(|(_, is_loaded), (_, next)| is_loaded == next) {
+        let shows = |signs: &[Sign], thresholds| {
+            let busy = run.iter().filter_map(|(step, _)| busy_share(step, idle, thresholds, signs));
+            busy.count() * 2 >= run.len()
+        };
+        let is_missed = *run[0].1 && !shows(&Sign::ALL, thresholds);
+        let sign =
+            [Sign::Cpu, Sign::Sent].into_iter().find(|sign| is_missed && shows(&[*sign], light));
+        signs.extend(std::iter::repeat_n(sign, run.len()));
+    }
+    signs
 }
 
 fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
@@ -266,7 +397,7 @@ fn used_steps(
 ) -> Vec<bool> {
     let steps: Vec<_> = samples
         .iter()
-        .map(|sample| match busy_share(sample, idle, thresholds) {
+        .map(|sample| match busy_share(sample, idle, thresholds, &SIGNS_OF_USE) {
             None => StepLoad::Idle,
             Some(busy) if busy <= share_of_jobs(sample, jobs) * BACKUP_SLACK => StepLoad::Job,
             Some(_) => StepLoad::Use,
@@ -282,14 +413,19 @@ fn used_steps(
 /// The least share of a step for which the guest was busy; `None` if that is too short for a use.
 /// PVE keeps only the average and the busiest minute, so this is the share for which the load of
 /// that minute must have lasted to give that average.
-fn busy_share(sample: &HistoryStep, idle: GuestLoad, thresholds: Thresholds) -> Option<f64> {
+fn busy_share(
+    sample: &HistoryStep,
+    idle: GuestLoad,
+    thresholds: Thresholds,
+    signs: &[Sign],
+) -> Option<f64> {
     let StepState::Running { average, peak, .. } = sample.state else { return None };
     let step = sample.length();
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
 
-    SIGNS_OF_USE
-        .into_iter()
-        .filter_map(|sign| {
+    signs
+        .iter()
+        .filter_map(|&sign| {
             let above_idle = |load| sign.value(load) - sign.value(&idle);
             let share = above_idle(&average) / above_idle(&peak);
             let lasts = thresholds.is_reached(sign, &peak) && share >= shortest;
@@ -306,131 +442,4 @@ fn share_of_jobs(sample: &HistoryStep, jobs: &[Range<Timestamp>]) -> f64 {
         job.end.min(sample.until).duration_since(job.start.max(sample.from)).as_secs_f64().max(0.0)
     });
     overlaps.sum::<f64>() / sample.length().as_secs_f64()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::PresentState::{OffWithHost, Running, Stopped};
-    use super::*;
-
-    /// One half hour for each character: no data, stopped, idle, a spike of a minute, ten busy
-    /// minutes, busy, music, an empty game server, full processors, and a download without load on
-    /// the processors.
-    fn history(text: &str) -> GuestHistory {
-        let load =
-            |cpu, bytes_per_second| GuestLoad { cpu, bytes_per_second, ..GuestLoad::default() };
-        let running = |average, peak| StepState::Running { average, peak, memory_bytes: None };
-        let sample = |(sign, at): (char, u32)| {
-            let state = match sign {
-                ' ' => StepState::Unknown,
-                '_' => StepState::Stopped,
-                '.' => running(load(0.01, 100.0), load(0.02, 900.0)),
-                '!' => running(load(0.03, 100.0), load(0.6, 900.0)),
-                't' => running(load(0.07, 100.0), load(0.2, 900.0)),
-                '#' => running(load(0.4, 100.0), load(0.9, 900.0)),
-                'm' => running(load(0.01, 4e4), load(0.02, 6e4)),
-                'g' => running(load(0.18, 12e3), load(0.21, 15e3)),
-                'F' => running(load(0.98, 100.0), load(1.0, 900.0)),
-                _ => running(load(0.01, 3e6), load(0.02, 5e6)),
-            };
-            let from = Timestamp::UNIX_EPOCH + HALF_HOUR * at;
-            HistoryStep { from, until: from + HALF_HOUR, state }
-        };
-        GuestHistory { steps: text.chars().zip(0..).map(sample).collect(), cores: Some(2) }
-    }
-
-    fn judged(text: &str, state: PresentState) -> (String, RunPattern) {
-        let found = GuestUse::of(&history(text), state, None, &[]);
-        (
-            found.half_hours.iter().map(|(_, used)| if *used { '#' } else { '-' }).collect(),
-            found.runs,
-        )
-    }
-
-    #[test]
-    fn load_is_use_unless_it_lasts_only_a_minute() {
-        assert_eq!(judged("  ..!.t.#.n.", Running), ("----#-#-#-".into(), RunPattern::WithItsHost));
-    }
-
-    #[test]
-    fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
-        assert_eq!(judged("...mm...", Running).0, "---##---");
-        assert_eq!(thresholds("...mm..."), [(Sign::Cpu, 5), (Sign::Traffic, 20_000)]);
-    }
-
-    fn thresholds(text: &str) -> Vec<(Sign, u64)> {
-        GuestUse::of(&history(text), Running, None, &[]).thresholds()
-    }
-
-    #[test]
-    fn a_use_shows_above_an_idle_level_that_is_higher_than_the_usual_threshold() {
-        let day = format!("{}####gggg", "g".repeat(40));
-        assert_eq!(judged(&day, Running).0, day.replace('g', "-"));
-        // After a whole day, the service raises the default for the processors by itself.
-        assert_eq!(thresholds(&day), [(Sign::Traffic, 50_000)]);
-    }
-
-    #[test]
-    fn a_constant_load_is_always_busy_unless_the_service_takes_it_for_idle_load() {
-        let whole_day = |sign: &str| sign.repeat(48);
-        let with_a_night_off = |sign: &str| format!("{0}{1}{0}", sign.repeat(36), " ".repeat(12));
-
-        for (text, expected) in [
-            (whole_day("g"), false),
-            (with_a_night_off("g"), true),
-            (whole_day("F"), true),
-            (with_a_night_off("F"), true),
-            (whole_day("n"), true),
-            (with_a_night_off("n"), true),
-        ] {
-            let found = GuestUse::of(&history(&text), Running, None, &[]);
-            assert_eq!((found.is_always_busy(), found.thresholds()), (expected, vec![]), "{text}");
-        }
-    }
-
-    #[test]
-    fn the_load_of_a_guest_whose_host_is_on_only_for_its_use_is_no_idle_level() {
-        let evenings = format!("######{}", " ".repeat(42)).repeat(3);
-        assert_eq!(judged(&evenings, OffWithHost).0, evenings.replace(' ', "-"));
-        assert_eq!(thresholds(&evenings), [(Sign::Cpu, 5), (Sign::Traffic, 20_000)]);
-    }
-
-    #[test]
-    fn a_high_idle_level_is_found_in_short_evenings_with_uses_above_it() {
-        let evenings = format!("ggggg##ggggg{}", " ".repeat(36)).repeat(3);
-        assert_eq!(thresholds(&evenings), [(Sign::Cpu, 27), (Sign::Traffic, 50_000)]);
-    }
-
-    #[test]
-    fn the_thresholds_of_a_rule_count_in_the_history_too() {
-        let only_traffic = Thresholds { cpu_percent: None, ..Thresholds::USUAL };
-        let found = GuestUse::of(&history("..#.m.n."), Running, Some(only_traffic), &[]);
-        assert_eq!(found.periods().count(), 1);
-    }
-
-    #[test]
-    fn the_load_of_a_backup_prolongs_a_use_and_is_none_itself() {
-        let at = |step: u32| Timestamp::UNIX_EPOCH + HALF_HOUR * step;
-        let found =
-            GuestUse::of(&history("..nn...##n..n."), Running, None, &[at(2)..at(4), at(9)..at(10)]);
-        assert_eq!(found.periods().collect::<Vec<_>>(), [(at(7), at(10)), (at(12), at(13))]);
-    }
-
-    #[test]
-    fn a_guest_that_a_person_started_is_in_use_but_not_one_that_came_with_its_host() {
-        assert_eq!(judged("__...__", OffWithHost), ("--###--".into(), RunPattern::OnDemand));
-        assert_eq!(judged(".  .#.  ", OffWithHost), ("----#---".into(), RunPattern::WithItsHost));
-        let for_good = format!("_{}", ".".repeat(60));
-        assert_eq!(judged(&for_good, Running), ("-".repeat(61), RunPattern::WithItsHost));
-        assert_eq!(judged("...._....", Running), ("-".repeat(9), RunPattern::WithItsHost));
-        assert_eq!(judged("___", OffWithHost).1, RunPattern::Never);
-        assert_eq!(judged("", Running).1, RunPattern::WithItsHost);
-    }
-
-    #[test]
-    fn a_stop_counts_before_the_history_shows_it() {
-        assert_eq!(judged("........", Stopped).1, RunPattern::OnDemand);
-        assert_eq!(judged("......._", Stopped).1, RunPattern::OnDemand);
-        assert_eq!(judged("........", OffWithHost).1, RunPattern::WithItsHost);
-    }
 }

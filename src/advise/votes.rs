@@ -230,8 +230,19 @@ pub fn remedies(home: &Home) -> Option<VoteRemedies> {
     Some(VoteRemedies { conf, text: home.findings.evidence()?.conf.text.clone(), changes })
 }
 
-/// `With one vote per host, host2 and host3 cannot be off together.`
-pub fn limit_sentence(home: &Home) -> String {
+/// `With one vote per host, host2 and host3 cannot be off together.` `None` if the votes
+/// let all hosts sleep for which `is_kept_on` does not hold.
+pub(super) fn limit_sentence(
+    home: &Home,
+    is_kept_on: impl Fn(&HostName) -> bool,
+) -> Option<String> {
+    let mut sleepers = sleepers(home);
+    sleepers.retain(|host| !is_kept_on(host));
+    let (_, off_together) = allowed_by_votes(home, &sleepers);
+    if off_together == sleepers.len() {
+        return None;
+    }
+
     let votes = counted(home);
     let is_default = votes.device == 0 && votes.hosts.values().all(|votes| *votes == 1);
     let present = if is_default { "one vote per host" } else { "the present votes" };
@@ -240,34 +251,13 @@ pub fn limit_sentence(home: &Home) -> String {
         spare => format!(" and {spare} to spare"),
     };
 
-    let sleepers = sleepers(home);
     let hosts = list(&sleepers);
-    let limit = match (allowed_by_votes(home, &sleepers).1, sleepers.len()) {
+    let limit = match (off_together, sleepers.len()) {
         (0, _) => format!("{hosts} cannot be off"),
         (1, 2) => format!("{hosts} cannot be off together"),
         (count, _) => format!("only {count} of {hosts} can be off at a time"),
     };
-    format!("With {present}{spare}, {limit}.")
-}
-
-/// The home as it would be if no host had to stay on for its vote, which shows what the present
-/// votes cost. `None` if that is so already, or if no host is always on.
-pub fn unlimited(home: &Home) -> Option<Home> {
-    if !limit_sleep(home) {
-        return None;
-    }
-
-    let always_on = &home.findings.seen.hosts[*home.always_on().first()?].node;
-    let mut changed = home.clone();
-    let count = changed.findings.cluster.nodes.len() as u64;
-    for node in &mut changed.findings.cluster.nodes {
-        node.votes = Some(if node.node == *always_on { count } else { 1 });
-    }
-
-    // The report shows the present votes and the QDevice.
-    changed.findings.evidence = None;
-    changed.set_spare(0).ok()?;
-    Some(changed)
+    Some(format!("With {present}{spare}, {limit}."))
 }
 
 /// Adds the changes of the votes that would let more hosts sleep, and the risk of uneven votes.

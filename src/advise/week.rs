@@ -1,5 +1,4 @@
-//! The week in half hours: which of them a guest is used in regularly, and the windows that cover
-//! them.
+//! The week in half hours: which of them a guest is used in regularly.
 
 use std::collections::BTreeSet;
 
@@ -16,10 +15,6 @@ const NEAR: usize = 2;
 /// A window opens this many half hours before a use. It stays open as long after each half hour of
 /// [`WeeklyUse::unprotected`].
 const MARGIN: usize = 1;
-/// A gap of this length is not worth a boot.
-const SHORT_GAP: usize = 2;
-/// Days whose windows differ by no more than this share one line of the policy.
-const ALIKE: usize = 2;
 /// A day without use still counts as part of a daily habit if, with that habit, the chance of
 /// seeing no use on that day is at least this.
 const BY_CHANCE: f64 = 0.05;
@@ -57,7 +52,7 @@ fn with_later(all: &HalfHours, by: usize) -> HalfHours {
 }
 
 /// These half hours with a margin on both sides.
-pub(super) fn with_margins(all: &HalfHours) -> HalfHours {
+fn with_margins(all: &HalfHours) -> HalfHours {
     with_later(&with_earlier(all, MARGIN), MARGIN)
 }
 
@@ -137,103 +132,6 @@ impl WeeklyUse {
     }
 }
 
-/// One line under `run:`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct WeeklyWindow {
-    days: Vec<usize>,
-    /// In half hours since the midnight of its day; it may close on a later day.
-    opens: usize,
-    closes: usize,
-}
-
-impl WeeklyWindow {
-    /// `Mon-Fri 07:30`, as PVE writes schedules.
-    pub fn from(&self) -> String {
-        let time = format!("{:02}:{:02}", self.opens / 2, self.opens % 2 * 30);
-        if self.days.len() == DAYS.len() {
-            return time;
-        }
-        format!("{} {time}", day_names(&self.days))
-    }
-
-    /// `10h30m`
-    pub fn length(&self) -> String {
-        let length = self.closes - self.opens;
-        format!("{}h{}", length / 2, if length.is_multiple_of(2) { "" } else { "30m" })
-    }
-
-    pub fn half_hours(&self) -> impl Iterator<Item = usize> {
-        self.days
-            .iter()
-            .flat_map(|day| (self.opens..self.closes).map(move |at| (day * DAY + at) % WEEK))
-    }
-}
-
-/// A window into which the similar hours of several days are merged.
-struct MergedWindow {
-    /// Lasts from the earliest opening to the latest end of those days.
-    window: WeeklyWindow,
-    latest_opening: usize,
-    earliest_end: usize,
-}
-
-impl MergedWindow {
-    fn new(day: usize, opens: usize, closes: usize) -> MergedWindow {
-        let window = WeeklyWindow { days: vec![day], opens, closes };
-        MergedWindow { window, latest_opening: opens, earliest_end: closes }
-    }
-
-    /// Whether the openings, and the ends, would still be [`ALIKE`] with these hours of a new day.
-    fn fits(&self, day: usize, opens: usize, closes: usize) -> bool {
-        let opening_spread = opens.max(self.latest_opening) - opens.min(self.window.opens);
-        let end_spread = closes.max(self.window.closes) - closes.min(self.earliest_end);
-        opening_spread <= ALIKE && end_spread <= ALIKE && !self.window.days.contains(&day)
-    }
-
-    fn add(&mut self, day: usize, opens: usize, closes: usize) {
-        self.window.days.push(day);
-        self.window.opens = self.window.opens.min(opens);
-        self.window.closes = self.window.closes.max(closes);
-        self.latest_opening = self.latest_opening.max(opens);
-        self.earliest_end = self.earliest_end.min(closes);
-    }
-}
-
-/// These half hours, and the gaps between them that are not worth a boot.
-fn with_short_gaps_filled(needed: &HalfHours) -> HalfHours {
-    let mut filled = needed.clone();
-    for at in needed {
-        let next = (1..=SHORT_GAP + 1).find(|step| needed.contains(&((at + step) % WEEK)));
-        if let Some(next) = next {
-            filled.extend((1..next).map(|step| (at + step) % WEEK));
-        }
-    }
-    filled
-}
-
-/// Few windows that cover these half hours.
-pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
-    let open = with_short_gaps_filled(needed);
-    if open.len() == WEEK {
-        return vec![WeeklyWindow { days: (0..7).collect(), opens: 0, closes: DAY }];
-    }
-
-    let mut windows: Vec<MergedWindow> = Vec::new();
-    let openings = open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK)));
-    for first in openings {
-        let length = (0..).take_while(|step| open.contains(&((first + step) % WEEK))).count();
-        let day = first / DAY;
-        let opens = first % DAY;
-        let closes = opens + length;
-        match windows.iter_mut().find(|merged| merged.fits(day, opens, closes)) {
-            Some(merged) => merged.add(day, opens, closes),
-            None => windows.push(MergedWindow::new(day, opens, closes)),
-        }
-    }
-
-    windows.into_iter().map(|merged| merged.window).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
@@ -256,10 +154,7 @@ mod tests {
         let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
 
         let needed = WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed();
-        windows(&needed)
-            .iter()
-            .map(|window| format!("{} {}", window.from(), window.length()))
-            .collect()
+        crate::windows::covering(&needed).iter().map(ToString::to_string).collect()
     }
 
     fn weekly(weeks: u32, days: &[u32], from: u32, until: u32) -> Vec<(u32, u32, u32)> {
@@ -274,34 +169,34 @@ mod tests {
         // Wednesday was free three times, one day began early, and there was one night of work.
         office.retain(|(day, ..)| ![2, 9, 16].contains(day));
         office.extend([(7, 7, 8), (12, 1, 4)]);
-        assert_eq!(advised(4, office), ["Mon-Fri 06:30 11h"]);
-        assert_eq!(advised(4, weekly(4, &[0, 2, 4], 19, 21)), ["Mon,Wed,Fri 18:30 3h"]);
+        assert_eq!(advised(4, office), ["Mon-Fri 06:30-17:30"]);
+        assert_eq!(advised(4, weekly(4, &[0, 2, 4], 19, 21)), ["Mon,Wed,Fri 18:30-21:30"]);
     }
 
     #[test]
     fn a_day_that_is_always_free_stays_free_but_one_week_cannot_show_that() {
-        assert_eq!(advised(4, weekly(4, &[0, 1, 2, 3], 8, 17)), ["Mon-Thu 07:30 10h"]);
-        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3], 8, 17)), ["Mon-Fri 07:30 10h"]);
+        assert_eq!(advised(4, weekly(4, &[0, 1, 2, 3], 8, 17)), ["Mon-Thu 07:30-17:30"]);
+        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3], 8, 17)), ["Mon-Fri 07:30-17:30"]);
     }
 
     #[test]
     fn windows_pass_midnight_and_the_end_of_the_week_and_close_short_gaps() {
-        assert_eq!(advised(2, weekly(2, &[6], 22, 26)), ["Sun 21:30 5h"]);
+        assert_eq!(advised(2, weekly(2, &[6], 22, 26)), ["Sun 21:30-02:30"]);
         let lunch = [weekly(4, &[5], 8, 12), weekly(4, &[5], 14, 18)].concat();
-        assert_eq!(advised(4, lunch), ["Sat 07:30 11h"]);
-        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3, 4, 5, 6], 1, 23)), ["00:00 24h"]);
+        assert_eq!(advised(4, lunch), ["Sat 07:30-18:30"]);
+        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3, 4, 5, 6], 1, 23)), ["00:00-24:00"]);
     }
 
     #[test]
     fn a_use_that_is_waited_for_needs_a_window_for_a_late_start_but_not_for_a_late_end() {
         let evenings = weekly(4, &[0, 1, 2, 3, 4, 5, 6], 19, 22);
         let one_is_longer = [evenings.clone(), vec![(9, 22, 24)]].concat();
-        assert_eq!(windows_for(4, one_is_longer.clone(), true), ["18:30 3h30m"]);
-        assert_eq!(windows_for(4, one_is_longer, false), ["18:30 5h"]);
+        assert_eq!(windows_for(4, one_is_longer.clone(), true), ["18:30-22:00"]);
+        assert_eq!(windows_for(4, one_is_longer, false), ["18:30-23:30"]);
 
         let mut one_is_later = evenings;
         one_is_later[9] = (9, 22, 24);
-        assert_eq!(windows_for(4, one_is_later, true), ["18:30 4h30m"]);
+        assert_eq!(windows_for(4, one_is_later, true), ["18:30-23:00"]);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use spot_planner::facts::input::graph::Graph;
 use spot_planner::plan::{CephVerdict, ceph_verdict};
 use spot_policy::Policy;
 
-use super::answers::{Answers, ChoiceKind, Mover};
+use super::answers::{Answers, ChoiceKind};
 use super::choices::{self, StuckGuest};
 use super::deciding::{self, Deciding};
 use super::dependencies::DeclaredNeeds;
@@ -15,6 +15,7 @@ use super::doors::{self, ProposedDoor};
 use super::home::Home;
 use super::needs::{self, HostNeeds};
 use super::proposal::{self, Proposal};
+use super::room;
 use super::votes::{self, VoteAdvice};
 
 pub struct WholeAdvice {
@@ -36,13 +37,14 @@ pub struct WholeAdvice {
 impl WholeAdvice {
     /// The present policy of the home, as it is.
     pub fn judging(home: &Home) -> WholeAdvice {
-        let answers = Answers::default();
         let votes = votes::of(home);
-        let dependencies = DeclaredNeeds::of(home, &answers);
-        let (mut guests, stopped_guests) =
-            running_and_stopped(home, &votes.may_sleep, &dependencies);
-        dependencies.mark_users_of_stopped_guests(&mut guests);
-        let needs = needs::of(home, &answers, &choices::moved(&guests));
+        let dependencies = DeclaredNeeds::of(home, &Answers::default());
+        let mut all = with_possible_choices(home, &dependencies);
+        room::find_live_targets(home, &dependencies, &mut all);
+        dependencies.mark_users_of_stopped_guests(&mut all);
+
+        let needs = needs::of(home, &choices::moved(&all));
+        let (guests, stopped_guests) = running_and_stopped(home, all);
         let policy = home.policy.clone();
 
         WholeAdvice {
@@ -57,26 +59,30 @@ impl WholeAdvice {
         }
     }
 
-    /// `home` is the result of [`Home::with_answers`]. An error names an answer that cannot be
-    /// carried out.
-    pub fn proposing(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
+    /// The home as the answers change it, and the proposal for it. An error names an answer that
+    /// cannot be carried out.
+    pub fn proposing(home: &Home, answers: &Answers) -> Result<(Home, WholeAdvice), String> {
+        let home = home.with_answers(answers)?;
+        let advice = WholeAdvice::for_answered(&home, answers)?;
+        Ok((home, advice))
+    }
+
+    fn for_answered(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
         let votes = votes::of(home);
-        let mut dependencies = DeclaredNeeds::of(home, answers);
-        let hosts = hosts_with_choices(home, answers, &votes);
-        let (mut guests, mut stopped_guests) = running_and_stopped(home, &hosts, &dependencies);
+        let dependencies = DeclaredNeeds::of(home, answers);
+        let mut all = with_possible_choices(home, &dependencies);
 
         // The needs are worked out twice: the choices depend on the hours of each host, and those
         // change when guests are moved away for good.
-        let needs = needs::of(home, answers, &Default::default());
+        let needs = needs::of(home, &Default::default());
         Deciding { home, answers, needs: &needs, dependencies: &dependencies, votes: &votes }
-            .decide(&mut guests, &mut stopped_guests)?;
-        dependencies.add_likely_users(home, answers, &guests);
-        let needs = needs::of(home, answers, &choices::moved(&guests));
+            .decide(&mut all)?;
+        let needs = needs::of(home, &choices::moved(&all));
 
-        let doors = doors::proposed(home, answers, &needs, &guests)?;
-        let all = [guests.as_slice(), &stopped_guests].concat();
+        let doors = doors::proposed(home, answers, &needs, &all)?;
         let proposal = proposal::of(home, answers, &needs, &all, &dependencies)?;
         let policy = proposal.draft.policy()?;
+        let (guests, stopped_guests) = running_and_stopped(home, all);
 
         Ok(WholeAdvice {
             votes,
@@ -90,20 +96,21 @@ impl WholeAdvice {
         })
     }
 
-    /// The proposal that keeps all hours of the present policy, and decides only the guests that
-    /// are still open.
-    pub fn deciding_open_guests(home: &Home) -> Result<WholeAdvice, String> {
-        let mut home = home.clone();
-        home.keep_hours();
-        let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
-        WholeAdvice::proposing(&home, &answers)
+    /// The sentence about the hosts that the votes keep from being off together, if there are any.
+    /// A host that a guest or Ceph keeps on anyway casts its vote for the others.
+    pub fn limit_of_votes(&self, home: &Home) -> Option<String> {
+        let is_holder =
+            |guest: &StuckGuest| guest.chosen == ChoiceKind::Keep && !guest.is_kept_for_vote;
+        let is_kept_on = |host: &HostName| {
+            self.guests.iter().any(|guest| guest.host == *host && is_holder(guest))
+                || self.ceph_obstacle(home, host).is_some()
+        };
+        votes::limit_sentence(home, is_kept_on)
     }
 
-    /// Whether an earlier advice has left guests open because the votes keep their host on.
-    pub fn waits_for_votes(&self, home: &Home) -> bool {
-        let has_constant_voter = self.votes.may_sleep.len() < home.sleepers().len();
-        (home.was_advised && has_constant_voter)
-            || self.guests.iter().any(|guest| guest.is_kept_for_vote)
+    /// The guests of a host that may sleep, those that usually run first.
+    pub fn guests_on<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = &'a StuckGuest> {
+        self.guests.iter().chain(&self.stopped_guests).filter(move |guest| guest.host == *host)
     }
 
     /// A guest for which the owner can make a choice.
@@ -130,7 +137,7 @@ impl WholeAdvice {
     pub fn has_open_guests(&self) -> bool {
         self.guests
             .iter()
-            .any(|guest| guest.is_open && guest.chosen == guest.present && !guest.is_confirmed)
+            .any(|guest| guest.is_open && guest.chosen == ChoiceKind::Keep && !guest.is_confirmed)
     }
 
     /// Why Ceph keeps `host` on until the owner changes something, if it does.
@@ -157,25 +164,12 @@ impl WholeAdvice {
     }
 }
 
-/// The hosts that may sleep, and those for whose guests the owner has chosen something although the
-/// votes must change first.
-fn hosts_with_choices(home: &Home, answers: &Answers, votes: &VoteAdvice) -> Vec<HostName> {
-    let guests = &home.findings.seen.guests;
-    let has_choice = |host: &HostName| {
-        answers.choices.keys().any(|vmid| guests.get(vmid).is_some_and(|guest| guest.host == *host))
-    };
-
-    let sleepers = home.sleepers().into_iter();
-    sleepers.filter(|host| votes.may_sleep.contains(host) || has_choice(host)).cloned().collect()
+fn with_possible_choices(home: &Home, dependencies: &DeclaredNeeds) -> Vec<StuckGuest> {
+    let mut guests = choices::stuck(home, dependencies);
+    deciding::find_possible(home, &mut guests);
+    guests
 }
 
-/// The guests of `hosts`, each with its possible choices.
-fn running_and_stopped(
-    home: &Home,
-    hosts: &[HostName],
-    dependencies: &DeclaredNeeds,
-) -> (Vec<StuckGuest>, Vec<StuckGuest>) {
-    let mut guests = choices::stuck(home, hosts, &dependencies.needed());
-    deciding::find_possible(home, &mut guests);
-    guests.into_iter().partition(|guest| !home.is_usually_stopped(guest.vmid))
+fn running_and_stopped(home: &Home, all: Vec<StuckGuest>) -> (Vec<StuckGuest>, Vec<StuckGuest>) {
+    all.into_iter().partition(|guest| !home.is_usually_stopped(guest.vmid))
 }

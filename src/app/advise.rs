@@ -1,14 +1,15 @@
 //! `spot advise`: its options, and the order of its parts.
 //!
-//! At a terminal the proposal is one screen, whose lines can be changed until it is accepted.
+//! At a terminal a few questions come first. Their result is one screen, whose lines can be changed
+//! until it is accepted.
 //! Without a terminal, and with `--yes` or `--json`, nothing is asked.
 
 mod agreement;
 mod asking;
 mod drawing;
-mod offer_line;
 mod options;
 mod present;
+mod questions;
 mod quorum_line;
 pub(crate) mod report;
 mod review;
@@ -21,7 +22,7 @@ use std::path::{Path, PathBuf};
 pub use agreement::{AcceptedAdvice, Agreement, MoveOnce};
 use asking::{Interview, ScreenReply};
 use clap::Args;
-pub use options::AdviseAnswers;
+pub use options::{AdviseAnswers, host_hours};
 pub use present::PresentPolicy;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
@@ -40,6 +41,7 @@ use spot_pve::{Survey, TlsTransport};
 use spot_service::journal::Journal;
 
 use crate::config::Config;
+use crate::files::is_starter_policy;
 use crate::terminal::output::{self, Console};
 use crate::terminal::questions::{Progress, Prompter};
 use crate::terminal::{Exit, OutputArgs};
@@ -101,14 +103,11 @@ pub struct Occasion {
     pub yes: bool,
 }
 
-/// How much of the present policy the advice of `spot setup` may change unasked.
+/// What the advice of `spot setup` asks about.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum AdviceScope {
-    /// There is none, or only the guess of `spot init`.
-    Everything,
-    /// Hours stay, and guests that nobody has decided get a proposal.
-    OpenChoices,
-    /// Only hosts and MAC addresses that it lacks are added.
+    AllHosts,
+    /// Only the hosts and MAC addresses that the present policy lacks.
     NewHosts,
 }
 
@@ -156,6 +155,7 @@ struct NoResponse(String);
 struct SavedAdvice {
     /// The copy of the policy file that was replaced.
     backup: Option<PathBuf>,
+    changed_policy: bool,
     changed_config: bool,
     /// What the owner must write into `spot.yaml` by hand.
     left_to_do: Option<NextStep>,
@@ -183,15 +183,10 @@ pub async fn agree(
     let args = AdviseArgs::writing_usual_file(answers.clone());
     let (mut home, occasion) = read_home(config, config_file, &args, yes).await?;
 
-    match scope {
-        AdviceScope::Everything => {}
-        AdviceScope::OpenChoices => home.keep_hours(),
-        AdviceScope::NewHosts => home.advise_only_new_hosts(),
+    if scope == AdviceScope::NewHosts {
+        home.advise_only_new_hosts();
     }
     home.complete_hosts().map_err(anyhow::Error::msg)?;
-    if scope != AdviceScope::NewHosts {
-        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
-    }
     if let Some(spare) = answers.spare {
         home.set_spare(spare).map_err(anyhow::Error::msg)?;
     }
@@ -215,7 +210,7 @@ pub async fn agree(
     }
 
     let Some(file) = &occasion.file else { return Ok(Agreement::Declined) };
-    if scope == AdviceScope::Everything {
+    if home.is_first_run {
         // The assumed price was accepted with the screen, and the service counts the saving by it.
         answers.tariff.price = Some(answers.tariff.price());
     }
@@ -289,7 +284,10 @@ async fn read_home(
             .collect(),
         zone: findings.zone.clone().unwrap_or_else(time_zone::of_this_machine),
     };
-    let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
+    let mut home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
+    if args.policy.is_none() && has_unarmed_starter_policy(config) {
+        home.start_over();
+    }
 
     let replaces_present_policy = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
@@ -302,6 +300,13 @@ async fn read_home(
         yes,
     };
     Ok((home, occasion))
+}
+
+/// Whether the policy is the guess of `spot init`, which the owner has not activated.
+pub fn has_unarmed_starter_policy(config: &Config) -> bool {
+    let files = config.policies.in_force(&config.state).files;
+    let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));
+    is_starter && config.mode == Mode::DryRun && matches!(config.policies, PolicyOrigin::Folder(_))
 }
 
 /// A callback that shows the progress of reading the cluster. Dropping it removes the display.
@@ -334,11 +339,8 @@ fn show(text: String) -> anyhow::Result<()> {
 
 /// Gives the advice for a home that has been read.
 pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
-    if args.policy.is_none() {
-        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
-        if let Some(spare) = args.answers.spare {
-            home.set_spare(spare).map_err(anyhow::Error::msg)?;
-        }
+    if let Some(spare) = args.answers.spare {
+        home.set_spare(spare).map_err(anyhow::Error::msg)?;
     }
 
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
@@ -377,8 +379,8 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
 
     show_unless_json(drawing::next_steps(&console, &next_steps))?;
     if args.output.json {
-        let Consultation { home, answers, review, .. } = consultation;
-        output::json(&json_report(&home, &answers, review, policy, next_steps))?;
+        let Consultation { home, review, .. } = consultation;
+        output::json(&json_report(&home, review, policy, next_steps))?;
     }
     Ok(Exit::Success)
 }
@@ -403,7 +405,7 @@ fn steps_after_proposal(
         }
         steps.extend(saved.left_to_do);
     } else if !review.advice.votes.may_sleep.is_empty() {
-        steps.push(step_that_saves(answers, occasion));
+        steps.push(step_that_saves(answers, &review.advice, occasion));
     }
 
     if *verdict != Verdict::Declined {
@@ -417,18 +419,14 @@ fn steps_after_proposal(
 
 fn json_report(
     home: &Home,
-    answers: &Answers,
     review: Review,
     policy: Option<PolicyPart>,
     next_steps: Vec<NextStep>,
 ) -> Report {
-    let offers: Vec<_> = review
-        .offers
-        .iter()
-        .map(|offer| offer_line::sentence(offer, &review, answers, None))
-        .collect();
     let Review { advice, mut summary, groups, savings, assumed, .. } = review;
-    summary.obstacles.extend(offers);
+    if policy.is_some() {
+        summary.obstacles.extend(summary.hosts.iter().filter_map(screen::options_that_free));
+    }
 
     Report {
         version: 1,
@@ -448,15 +446,15 @@ fn json_report(
 }
 
 fn step_that_proposes() -> NextStep {
-    let sentence = "No guest is stopped or moved unless you accept that. To be asked, run `spot \
+    let sentence = "No guest is shut down unless you accept that. To be asked, run `spot \
                     advise` at a terminal. This command shows what spot proposes:"
         .to_owned();
     NextStep { sentence, commands: vec!["spot advise --yes".into()] }
 }
 
-fn step_that_saves(answers: &Answers, occasion: &Occasion) -> NextStep {
+fn step_that_saves(answers: &Answers, advice: &WholeAdvice, occasion: &Occasion) -> NextStep {
     let file = if occasion.file.is_none() { " FILE" } else { "" };
-    let command = format!("spot advise{} --write{file}", options::as_options(answers));
+    let command = format!("spot advise{} --write{file}", options::as_options(answers, advice));
     NextStep { sentence: "Save the policy:".to_owned(), commands: vec![command] }
 }
 
@@ -472,13 +470,15 @@ async fn consult(
     let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
     if asks {
         let unchangeable_policy = unchangeable_policy(home, occasion);
-        Interview { prompter: &mut prompter, home, answers: &mut answers, unchangeable_policy }
+        let prompter = &mut prompter;
+        Interview { prompter, console, home, answers: &mut answers, unchangeable_policy }
             .before_the_proposal()?;
     }
 
     let first = match args.policy {
         None => {
-            let (home, advice) = propose(home, &answers).map_err(anyhow::Error::msg)?;
+            let (home, advice) =
+                WholeAdvice::proposing(home, &answers).map_err(anyhow::Error::msg)?;
             Consultation::of(home, answers, advice).await?
         }
         Some(_) => Consultation::of(home.clone(), answers, WholeAdvice::judging(home)).await?,
@@ -522,7 +522,8 @@ async fn revise(
         let mut changed = answers.clone();
         let mut interview = Interview {
             prompter: &mut *prompter,
-            home: answered,
+            console,
+            home,
             answers: &mut changed,
             unchangeable_policy,
         };
@@ -536,14 +537,11 @@ async fn revise(
             ScreenReply::Details => show(drawing::details(console, answered, review))?,
             ScreenReply::Change(line) => {
                 before_change = Some(screen);
-                interview.change(console, &line, review)?;
+                interview.change(&line, answered, review)?;
 
-                match propose(home, &changed) {
+                match WholeAdvice::proposing(home, &changed) {
                     // Until the owner has made the change, the week stays the same.
-                    Ok((home, advice))
-                        if matches!(line, ScreenLine::Quorum)
-                            && current.review.offers.is_empty() =>
-                    {
+                    Ok((home, advice)) if line == ScreenLine::Quorum => {
                         let review = Review { advice, ..current.review };
                         current = Consultation { home, answers: changed, review, ..current };
                     }
@@ -569,13 +567,6 @@ fn question_below_screen(file: Option<&Path>) -> String {
     }
 }
 
-/// The home as the answers change it, and the proposal for it.
-fn propose(home: &Home, answers: &Answers) -> Result<(Home, WholeAdvice), String> {
-    let home = home.with_answers(answers)?;
-    let advice = WholeAdvice::proposing(&home, answers)?;
-    Ok((home, advice))
-}
-
 fn save(
     home: &Home,
     review: &Review,
@@ -585,28 +576,26 @@ fn save(
 ) -> anyhow::Result<SavedAdvice> {
     home.may_save().map_err(anyhow::Error::msg)?;
     let proposal = review.advice.proposal.as_ref().expect("only a proposal is saved");
-    let backup = saving::write_policy(file, &proposal.text)?;
+    let changed_policy = !saving::has_text(file, &proposal.text);
+    let backup = if changed_policy { saving::write_policy(file, &proposal.text)? } else { None };
+    let saved = SavedAdvice { backup, changed_policy, changed_config: false, left_to_do: None };
 
     let has_new_price = answers.tariff.price != occasion.price && !occasion.price_follows_signal;
     let price = has_new_price.then(|| answers.tariff.price_text());
     let additions = ConfigAdditions { price, doors: &review.advice.doors };
     let commands = additions.lines();
     if commands.is_empty() {
-        return Ok(SavedAdvice { backup, changed_config: false, left_to_do: None });
+        return Ok(saved);
     }
 
     let sentence = match &occasion.config_file {
         Some(config_file) => match additions.write(config_file) {
-            Ok(()) => return Ok(SavedAdvice { backup, changed_config: true, left_to_do: None }),
+            Ok(()) => return Ok(SavedAdvice { changed_config: true, ..saved }),
             Err(why) => {
                 format!("spot.yaml is unchanged ({why:#}). Add this to it, and reload the service:")
             }
         },
         None => "Add this to spot.yaml, and reload the service:".to_owned(),
     };
-    Ok(SavedAdvice {
-        backup,
-        changed_config: false,
-        left_to_do: Some(NextStep { sentence, commands }),
-    })
+    Ok(SavedAdvice { left_to_do: Some(NextStep { sentence, commands }), ..saved })
 }

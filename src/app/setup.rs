@@ -31,14 +31,16 @@ pub use interrupt::{on_interrupt, stop_now};
 pub use local_pve::{LocalPve, PveAccounts};
 use spot_io::policy_source::PolicyOrigin;
 use spot_messages::{list, phrase};
-use spot_model::{HostName, Mode, Tier};
+use spot_model::{HostName, Tier};
 use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
-use crate::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, PresentPolicy, agree};
+use crate::advise::{
+    AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, PresentPolicy, agree,
+    has_unarmed_starter_policy,
+};
 use crate::config::Config;
 use crate::config_path::ConfigPath;
-use crate::files::is_starter_policy;
 use crate::init::AccessArgs;
 use crate::terminal::output::{self, Console, Style};
 use crate::terminal::questions::{self, Prompter};
@@ -217,17 +219,14 @@ impl<S: LocalSystem> Setup<'_, S> {
             // A run for one step, such as `--arm no`, need not wait for the replay.
             if self.args.has_step_options() {
                 self.finish().await?;
+            } else if self.prompter.is_interactive() {
+                self.revisit(&present).await?;
             } else {
-                saving_or_excuse(present.saving().await).iter().try_for_each(|line| say(line))?;
-                let improvement = present.improvement();
-                if self.prompter.is_interactive() {
-                    self.revisit(improvement).await?;
-                } else {
-                    if improvement.is_some() {
-                        say("Run `spot setup` at a terminal, without --yes, to change that.")?;
-                    }
-                    self.finish().await?;
+                say_saving(&present).await?;
+                if present.improvement().is_some() {
+                    say("Run `spot setup` at a terminal, without --yes, to let more hosts sleep.")?;
                 }
+                self.finish().await?;
             }
         }
 
@@ -242,11 +241,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         let completes_policy = self.follow_members().await?;
         let config = self.config()?;
         Ok(if !has_policy(&config) || has_unarmed_starter_policy(&config) {
-            Some(AdviceScope::Everything)
+            Some(AdviceScope::AllHosts)
         } else if completes_policy {
             Some(AdviceScope::NewHosts)
         } else {
-            self.args.has_advice_options().then_some(AdviceScope::OpenChoices)
+            self.args.has_advice_options().then_some(AdviceScope::AllHosts)
         })
     }
 
@@ -453,8 +452,11 @@ impl SetupArgs {
 }
 
 /// The saving only informs, so the setup goes on if its replay has failed.
-fn saving_or_excuse(saving: anyhow::Result<Vec<String>>) -> Vec<String> {
-    saving.unwrap_or_else(|why| vec![format!("The saving could not be estimated: {why:#}")])
+async fn say_saving(present: &PresentPolicy) -> anyhow::Result<()> {
+    match present.saving().await {
+        Ok(lines) => lines.iter().try_for_each(|line| say(line)),
+        Err(why) => say(&format!("The saving could not be estimated: {why:#}")),
+    }
 }
 
 fn is_in_git(config: &Config) -> bool {
@@ -469,13 +471,6 @@ fn advice_in_git(config: &Config) -> String {
 
 fn has_policy(config: &Config) -> bool {
     is_in_git(config) || !config.policies.in_force(&config.state).names().is_empty()
-}
-
-/// Whether the policy is the guess of `spot init`, which the owner has not activated.
-fn has_unarmed_starter_policy(config: &Config) -> bool {
-    let files = config.policies.in_force(&config.state).files;
-    let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));
-    is_starter && config.mode == Mode::DryRun && matches!(config.policies, PolicyOrigin::Folder(_))
 }
 
 fn heading(number: u8, title: &str) -> anyhow::Result<()> {

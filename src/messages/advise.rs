@@ -19,7 +19,7 @@ pub const ROWS: &[Row] = &[
     ("option/one_guest", "`{text}` does not name exactly one guest; write its number", ""),
     (
         "hours/odd",
-        "`{text}` names no hours; write them like `off 01:00-07:00` or `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00`, or `history`, `unchanged`, `on demand` or `always on`",
+        "`{text}` names no hours; write them like `on 17:00-23:00`, `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00` or `off 01:00-07:00`, or write `on demand` or `always on`",
         "",
     ),
     // The policy.
@@ -33,11 +33,6 @@ pub const ROWS: &[Row] = &[
     (
         "host/no_mac",
         "{host} cannot be woken yet: add `mac:` with the address of its network card.",
-        "",
-    ),
-    (
-        "host/on_demand",
-        "{host} has no window. It is on while its vote or a guest needs it, and after `spot up {host}`.",
         "",
     ),
     // A later advice finds the owner's choice by this comment, so its words must not change.
@@ -57,14 +52,10 @@ pub const ROWS: &[Row] = &[
     ("rule/move_once", "Moved once to the host that is always on: {names}.", ""),
     ("rule/keep", "The host stays on while this runs: {names}.", ""),
     ("rule/for", "The rule for {names}.", ""),
+    ("rule/last", "Every other guest is shut down when its host sleeps, and started with it.", ""),
     (
-        "rule/stop_tag",
-        "A guest with this tag in PVE is shut down while its host sleeps, once nobody uses it.",
-        "",
-    ),
-    (
-        "rule/move_tag",
-        "A guest with this tag in PVE moves to another host while its own sleeps, with its disks.",
+        "rule/last_ct",
+        "Every other container is shut down when its host sleeps, and started with it.",
         "",
     ),
     ("policy/own_hours_on", "{host} is on from {from} to {until}, as you chose.", ""),

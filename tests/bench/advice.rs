@@ -26,7 +26,7 @@ use homes::DrawnHome;
 use houses::{House, HouseOutcome};
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer};
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours};
 use spot_advise::doors::ProposedDoor;
 use spot_advise::trial::{PlayedWeek, Trial, WARM_UP};
 use spot_advise::{Home, Setting, WholeAdvice, reading};
@@ -167,15 +167,16 @@ async fn read_home(world: World, here: Here) -> Home {
     let setting = Setting { here, doors: BTreeMap::new(), ledger: Default::default(), zone };
     let findings = reading::read_simulated(world, None, &|_| {}).await.expect("the hosts answer");
     assert_eq!(findings.gaps, [""; 0]);
-    Home::new(findings, &[], setting).and_then(Home::with_rules_for_tags).expect("a first policy")
+    Home::new(findings, &[], setting).expect("a first policy")
 }
 
 /// The advice, and its forecast.
 async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
     let home = read_home(drawn.world(now()), here(drawn)).await;
-    let unanswered = WholeAdvice::judging(&home);
+    let hours = home.sleepers().into_iter().map(|host| (host.clone(), HostHours::History));
+    let mut answers = Answers { hours: hours.collect(), ..Answers::default() };
+    let (_, unanswered) = WholeAdvice::proposing(&home, &answers).expect("a proposal");
 
-    let mut answers = Answers::default();
     let stuck = unanswered.guests.iter().filter(|guest| guest.why.is_some());
     for guest in stuck.filter(|guest| guest.possible.contains(&ChoiceKind::Stop)) {
         answers.choices.insert(guest.vmid, ChoiceKind::Stop);
@@ -189,7 +190,7 @@ async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
         }
     }
 
-    let advice = WholeAdvice::proposing(&home, &answers).expect("a proposal");
+    let (home, advice) = WholeAdvice::proposing(&home, &answers).expect("a proposal");
     let (trial, _) = Trial::of(&home, &advice).expect("a copy");
     (advice, trial.play(|_| {}).await)
 }

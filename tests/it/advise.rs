@@ -1,6 +1,6 @@
 //! `spot advise` from outside, on a simulated cluster with PVE's defaults and a read-only token.
 
-mod offer;
+mod questions;
 mod quorum;
 
 use std::fs;
@@ -117,7 +117,7 @@ fn no_guest_is_moved_away_from_the_storage_of_its_backups() {
         let vault = format!("{{ name: vault, kind: dir, content: backup, hosts: [{hosts}] }}");
         let world = without_gpu().replace("zfspool }]", &format!("zfspool }}, {vault}]"))
             + "backups: [{ id: nightly, schedule: '03:00', storage: vault, vmid: '101' }]\n";
-        let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &[""]);
+        let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &["", "", ""]);
         assert_eq!(code, 0, "{out}{err}");
         out
     };
@@ -125,7 +125,7 @@ fn no_guest_is_moved_away_from_the_storage_of_its_backups() {
     let with_storage = screen_if_on("host1, host2");
     assert!(with_storage.contains("Moves to host1 permanently."), "{with_storage}");
     let without = screen_if_on("host2");
-    assert!(without.contains("Stays on for dns (101) (see 4)."), "{without}");
+    assert!(without.contains("Stays on for dns (101). To change that, type 2."), "{without}");
     assert!(!without.contains("would have failed"), "{without}");
 }
 
@@ -149,7 +149,7 @@ policies:
 
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "shutdown"];
-    let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
+    let figures = ["--off", "history", "--watts", "host2=50", "--price", "0,40 EUR", "--write"];
     let advice = advise(&home, &[&choices[..], &figures].concat());
 
     let new = home.read("policies/own.yaml");
@@ -158,14 +158,14 @@ policies:
         (old.into(), advice["policy"]["text"].clone())
     );
     for part in [
-        "lease: 2h",
+        "wake: { proven: true }, lease: 2h",
         "except: [12-24]",
         "watts: 50",
         "vmid: [102] }, knock: true, otherwise: shutdown",
     ] {
         assert!(new.contains(part), "{part}: {new}");
     }
-    assert!(!new.contains("proven") && !new.contains("by-day"), "{new}");
+    assert!(!new.contains("by-day"), "{new}");
     assert_eq!(home.spot(&["check"]).0, 0);
 
     let steps = advice["next_steps"].to_string();
@@ -233,7 +233,10 @@ hosts:
 #[ignore = "slow; tests/run advise runs it"]
 fn too_little_history_gives_no_hours_and_no_shutdown() {
     let home = Home::without_policy(&format!("history_days: 3{WORLD}"), SPEED);
-    let advice = advise(&home, &["--choose", "shutdown"]);
+    let suggested = advise(&home, &["--yes"]);
+    assert_eq!(suggested["summary"]["hosts"][1]["sentence"], "Always on.");
+
+    let advice = advise(&home, &["--off", "history", "--choose", "shutdown"]);
     let host = &advice["hosts"][0];
     let text = advice["policy"]["text"].as_str().expect("text");
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
@@ -253,7 +256,7 @@ policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
 ";
     home.write("policies/own.yaml", old);
 
-    let advice = advise(&home, &["--choose", "shutdown"]);
+    let advice = advise(&home, &["--off", "history"]);
     let text = advice["policy"]["text"].as_str().expect("text");
     assert!(text.contains("name: by-day") && !text.contains("vmid"), "{text}");
 }
@@ -277,72 +280,7 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
     }
 
     let old = said(&["--world", old.to_str().expect("text")]);
-    assert!(old.contains("steps of three hours") && old.contains("host2-in-use"), "{old}");
-}
-
-#[test]
-#[ignore = "slow; tests/run advise runs it"]
-fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
-    let home = Home::without_policy(&without_gpu(), SPEED);
-    let (code, out, err) = typed(&home, &[""]);
-    assert_eq!(code, 0, "{out}{err}");
-
-    let screen = out.split("\nThe policy is written").next().expect("a screen");
-    assert!(screen.lines().count() <= 24, "{screen}");
-    let lines = [
-        "Moves to host1 permanently.",
-        "On Mon-Fri 08:30-17:00.",
-        "Shuts down with host2, once it is idle.",
-    ];
-    assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
-
-    let first = home.read("policies/home.yaml");
-    for part in ["prefer: [host1]", "in_use: { cpu: ", "tag: spot-stop", "tag: spot-move"] {
-        assert!(first.contains(part), "{part}: {first}");
-    }
-
-    let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
-    home.write("policies/home.yaml", &edited);
-    let (code, out, err) = typed(&home, &["9", "1", "hours", "01-07", "off", "4", "", "55", ""]);
-    assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
-    assert!(lines.iter().all(|line| out.contains(line)), "{out}");
-    assert!(out.contains("On daily from 07:00 to 01:00."), "{out}");
-
-    let second = home.read("policies/home.yaml");
-    let rules = |text: &str| {
-        text.split(['\n'])
-            .skip_while(|line| *line != "guests:")
-            .take_while(|line| !line.is_empty())
-            .collect::<String>()
-    };
-    assert_eq!(rules(&second), rules(&first));
-    for part in ["# In the cellar.", "watts: 55", r#"from: "07:00", to: "01:00""#] {
-        assert!(second.contains(part), "{part}: {second}");
-    }
-
-    advise(&home, &["--yes", "--write"]);
-    assert_eq!(home.read("policies/home.yaml"), second, "a third run changes nothing");
-}
-
-#[test]
-#[ignore = "slow; tests/run advise runs it"]
-fn it_asks_what_bare_hours_mean_and_offers_the_saved_ones_next_time() {
-    let home = Home::without_policy(&without_gpu(), SPEED);
-    let question = "Should host2 be on or off in these hours?";
-    let window = r#"from: "18:00", to: "23:30""#;
-
-    let (code, out, err) = typed(&home, &["1", "hours", "18:00-23:30", "", ""]);
-    assert!(code == 0 && err.contains(question), "{out}{err}");
-    assert!(home.read("policies/home.yaml").contains(window), "{out}{err}");
-
-    let (code, out, err) = typed(&home, &["1", "hours", "", ""]);
-    let asked = err.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(code == 0 && asked.contains("[on 18:00-23:30]"), "{out}{err}");
-    assert!(!err.contains(question), "{err}");
-    assert!(home.read("policies/home.yaml").contains(window), "{out}{err}");
-
-    advise(&home, &["--yes", "--write", "--off", "host2=18:00-23:30"]);
-    assert!(home.read("policies/home.yaml").contains(r#"from: "23:30", to: "18:00""#));
+    assert!(old.contains("steps of three hours") && old.contains("host2-hours"), "{old}");
 }
 
 #[test]
@@ -357,9 +295,9 @@ fn several_typed_windows_are_saved_and_offered_again() {
     assert!(saved.contains(r#"from: "Mon-Fri 19:00", to: "01:00""#), "{saved}");
     assert!(saved.contains(r#"from: "Sat,Sun 09:00", to: "24:00""#), "{saved}");
 
-    let (code, out, err) = typed(&home, &["1", "hours", "", ""]);
+    let (code, out, err) = typed(&home, &["", "", ""]);
     let asked = err.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(code == 0 && asked.contains(&format!("[{hours}]")), "{out}{err}");
+    assert!(code == 0 && asked.contains(&hours.replace("on ", "on? [")), "{out}{err}");
     assert!(out.contains("On Mon-Fri 19:00-01:00 and Sat,Sun 09:00-24:00."), "{out}");
     assert_eq!(home.read("policies/home.yaml").matches("as you chose").count(), 1);
 }
@@ -384,20 +322,6 @@ fn a_noisy_guest_needs_no_threshold_unless_it_is_beyond_the_limits() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
-fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
-    let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
-    let (code, out, err) = typed(&home, &["23:30-06:00", "", "3", "1", "n", ""]);
-    assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
-
-    let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect(&out);
-    assert!(before.contains("no host can sleep") && before.contains("Keeps host2 on."), "{out}");
-    assert_eq!(after.matches("Shuts down with host2").count(), 1, "{out}");
-    assert!(after.contains("On daily from 06:00 to 23:30."), "{out}");
-    assert_eq!(after.matches("Moves to host1").count(), 2, "{out}");
-}
-
-#[test]
-#[ignore = "slow; tests/run advise runs it"]
 fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
     let world =
         without_gpu().replace("votes: 2, ", "").replace("hosts:", "standalone: true\nhosts:");
@@ -407,17 +331,15 @@ fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
         .map(|line| format!("{line}\n"))
         .collect();
     let home = Home::without_policy(&world, SPEED);
-    home.write(
-        "policies/home.yaml",
-        "timezone: UTC
-hosts: { host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
-guests: [{ match: { any: true }, otherwise: shutdown }]
-",
-    );
 
-    let unasked = advise(&home, &[]);
-    let (dns, sentence) = fate(&unasked, 101);
-    assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
+    for options in [&["advise"][..], &["advise", "--yes"]] {
+        let (code, said) = home.run(options);
+        let about_guests = said.to_lowercase();
+        assert!(
+            code == 0 && !about_guests.contains("migra") && !about_guests.contains(" move"),
+            "{said}"
+        );
+    }
 
     let proposed = advise(&home, &["--yes", "--choose", "shutdown"]);
     assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
@@ -464,25 +386,19 @@ hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00',
 fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
-  - { vmid: 112, kind: ct, name: film, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
+  - { vmid: 112, kind: ct, name: frigate, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
 tokens:";
     let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
 
-    let options = ["--yes", "--choose", "truenas=shutdown", "--needed-by", "truenas=film"];
+    let options = ["--yes", "--choose", "truenas=shutdown", "--needed-by", "truenas=frigate"];
     let summary = advise(&home, &options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
     assert!(
-        summary.contains("film (112) are shut down with it") && summary.contains("112=shutdown"),
+        summary.contains("To let host2 sleep, add `--choose 101=shutdown --choose 112="),
         "{summary}"
     );
 
-    let offered: Vec<_> = summary
-        .split("add `")
-        .nth(1)
-        .and_then(|rest| rest.split('`').next())
-        .expect(&summary)
-        .split(' ')
-        .collect();
+    let offered = ["--choose", "101=shutdown", "--choose", "112=shutdown"];
     let followed = advise(&home, &[&options[..], &offered].concat());
     assert!(hours_off(&followed) > 100.0, "{followed:#}");
 }
@@ -514,7 +430,7 @@ tokens:";
     );
 
     let policy = home.read("policies/home.yaml").split_whitespace().collect::<Vec<_>>().join(" ");
-    for part in ["serves: tank", "in_use: ignore", "traffic: 20 kB/s }", "needs: [110]"] {
+    for part in ["serves: tank", "in_use: ignore", "needs: [110]"] {
         assert!(policy.contains(part), "{part}: {policy}");
     }
 
@@ -549,7 +465,7 @@ tokens:";
     let advice = advise(&home, &["--yes", "--choose", "truenas=keep"]).to_string();
 
     assert!(advice.contains("needs it all the time"), "{advice}");
-    assert!(!advice.contains("host2 could be off"), "{advice}");
+    assert!(!advice.contains("110=shutdown"), "{advice}");
 }
 
 #[test]
@@ -634,8 +550,8 @@ fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
     let is_assumed = |advice: Value| advice["assumed"].to_string().contains("host2 draws");
     assert!(is_assumed(advise(&home, &["--yes", "--write"])));
     let first = home.read("policies/home.yaml");
-    assert!(first.contains("watts: 40    # This is assumed."), "{first}");
-    assert_eq!(first.matches("watts").count(), 1, "{first}");
+    assert!(first.contains("watts: 40 }    # The watts are assumed."), "{first}");
+    assert_eq!(first.matches("watts:").count(), 1, "{first}");
 
     assert!(is_assumed(advise(&home, &["--write"])));
     assert_eq!(home.read("policies/home.yaml"), first);
@@ -657,49 +573,30 @@ fn assumed_watts_do_not_make_the_host_of_the_higher_tier_the_cheaper_one() {
 hosts:
   host1: { tier: low }
   host2: { tier: medium, mac: 'a8:a1:59:00:00:02', watts: 100 }
-  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+  host3: { tier: low, mac: 'a8:a1:59:00:00:03' }
 ",
     );
 
-    let text = advise(&home, &[])["policy"]["text"].to_string();
+    let text = advise(&home, &["--off", "host3=always"])["policy"]["text"].to_string();
     assert_eq!(text.matches("watts").count(), 1, "{text}");
 }
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
-fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
-    let guests = "
+fn a_guest_that_a_tag_stops_gets_its_own_limits_only_while_it_has_that_tag() {
+    let frigate = "
   - { vmid: 111, kind: ct, name: frigate, host: host2, tags: [spot-stop], disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h, network: 2 MB/s }] }
-  - vmid: 112
-    kind: ct
-    name: navidrome
-    host: host2
-    tags: [spot-stop]
-    disks: [{ storage: local-zfs }]
-    habits: [{ from: '18:00', for: 3h, cpu: 2%, network: 40 kB/s }]
 tokens:";
-    let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
+    let policy = "timezone: UTC
+hosts: { host1: { tier: low }, host2: { tier: low } }
+guests: [{ match: { tag: spot-stop }, otherwise: shutdown }]
+";
+    let home = Home::at_speed(&without_gpu().replace("\ntokens:", frigate), policy, SPEED);
 
-    let advice = advise(&home, &["--yes", "--write"]);
-    let first = home.read("policies/home.yaml");
-    let policy: Value = serde_yaml::from_str(&first).expect("YAML");
-    let rules = policy["guests"].as_array().expect("a list");
-
-    for (vmid, in_use) in
-        [(111, json!("ignore")), (112, json!({ "cpu": "5%", "traffic": "20 kB/s" }))]
-    {
-        let matches = json!({ "vmid": [vmid], "tag": "spot-stop" });
-        assert!(
-            rules.iter().any(|rule| rule["match"] == matches && rule["in_use"] == in_use),
-            "{first}"
-        );
-    }
-
-    let missed = advice["savings"]["week"]["missed"].to_string();
-    assert!(first.contains("run:") && !missed.contains("112"), "{advice:#}");
-
-    advise(&home, &["--yes", "--write"]);
-    assert_eq!(home.read("policies/home.yaml"), first, "a second run changes nothing");
+    let advice = advise(&home, &["--yes", "--off", "host2=history"]);
+    let text = advice["policy"]["text"].as_str().expect("text");
+    let rule = "{ match: { vmid: [111], tag: spot-stop }, otherwise: shutdown, in_use: ignore }";
+    assert!(text.contains(rule) && text.contains("run:"), "{text}");
 }
 
 #[test]
@@ -732,7 +629,8 @@ fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
 #[ignore = "slow; tests/run advise runs it"]
 fn the_address_and_the_ports_of_a_door_are_asked_for() {
     let home = Home::without_policy(&without_gpu(), SPEED);
-    let lines = ["3", "shutdown", "y", "desktop", "192.168.1.60", "rdp", "3389,3389/udp", ""];
+    let lines =
+        ["", "", "3", "shutdown", "y", "desktop", "192.168.1.60", "rdp", "3389,3389/udp", ""];
 
     let (code, out, err) = typed(&home, &lines);
     assert_eq!(code, 0, "{out}{err}");

@@ -44,11 +44,17 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     // This Enter comes before the advice, and must not accept it.
     reply(&["runs as a dry run"], "");
 
-    reply(&["Step 2 of 5", "Enter saves this as"], "99");
+    reply(&["Step 2 of 5", "When should host2 be on?"], "at night");
+    reply(&["names no hours", "When should host2 be on?"], "");
+    reply(&["When should host3 be on?"], "");
+    reply(&["off whenever host2 is", "[none]"], "router");
+    reply(&["router (100) is not in this list", "[none]"], "");
+    reply(&["off whenever host3 is", "[none]"], "");
+    reply(&["only 1 at a time", "Which do you want?", "arrow keys"], "");
+
+    reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "99");
     reply(&["type a number from 1 to", "Enter saves this as"], "1");
-    reply(&["Which hours should host2 have?", "arrow keys"], "hours");
-    reply(&["When is host2 off or on?"], "at night");
-    reply(&["names no hours", "When is host2 off or on?"], "history");
+    reply(&["When should host2 be on?"], "");
     reply(&["The lines of the proposal are unchanged", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "junk");
     reply(&["Answer with a number from 1 to 2"], "keep");
@@ -327,8 +333,8 @@ fn the_rule_for_pves_firewall_is_only_printed() {
 fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
     let host = Host::of(WORLD_WITH_GUESTS);
     // The first run knows it from the advice, and the second from the policy.
-    for _ in 0..2 {
-        let (code, said, ran) = host.setup(&["--yes", "--test-wake=no"]);
+    for hours in [&["--off=host2=01:00-07:00"][..], &[]] {
+        let (code, said, ran) = host.setup(&[&UNTESTED[..], hours].concat());
         assert_eq!(code, 0, "{said}");
         assert!(!ran.contains("/nodes/") && said.contains("host2 cannot sleep"), "{said}");
         assert!(said.contains("powers off and wakes host3.") && !said.contains("ERROR"), "{said}");
@@ -587,7 +593,7 @@ policies:
     // A later change of one choice keeps the owner's lines too.
     assert_eq!(host.setup(&["--yes", "--test-wake=no", "--watts=host3=50"]).0, 0);
     let saved = host.text(POLICY_FILE);
-    for line in policy.lines().chain(["a8:a1:59:00:00:03", "host3-in-use"]) {
+    for line in policy.lines().chain(["a8:a1:59:00:00:03", "host3-hours"]) {
         assert!(saved.contains(line), "{line}: {saved}");
     }
 

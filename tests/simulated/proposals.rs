@@ -1,12 +1,14 @@
 //! Accepts the proposal on each built-in home, and plays three days. The hosts must be off in the
 //! hours that the screen gives in words, and the service must send no other warning.
 
+#[path = "proposals/typical_homes.rs"]
+mod typical_homes;
+
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover, VoteChange};
+use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover, Reach, VoteChange};
 use spot_advise::proposal::Proposal;
-use spot_advise::sleep_offer::{SleepOffer, UntriedOffer};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::{Home, Setting, WholeAdvice, reading};
 use spot_model::{Here, HostName, Vmid};
@@ -78,20 +80,14 @@ impl AcceptedHome {
             host.as_object_mut().unwrap().remove("wol");
         }
 
-        let here =
-            if world["standalone"] == true { Here::Outside } else { Here::Host("host1".into()) };
         let cluster = World::read(&world.to_string()).unwrap();
-        let findings = block_on_local(reading::read_simulated(cluster, None, &|_| ())).unwrap();
-        let zone = findings.zone.clone().unwrap();
-        let ledger = Default::default();
-        let setting = Setting { here: here.clone(), doors: BTreeMap::new(), ledger, zone };
-        let home = Home::new(findings, files, setting).and_then(Home::with_rules_for_tags).unwrap();
+        let here = here_in(&cluster);
+        let home = read_home(cluster, files);
 
         let mut answers =
             Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
         answer(&home, &mut answers);
-        let home = home.with_answers(&answers).unwrap();
-        let advice = WholeAdvice::proposing(&home, &answers).unwrap();
+        let (home, advice) = WholeAdvice::proposing(&home, &answers).unwrap();
         let screen = AdviceSummary::of(&home, &advice, answers.mover);
 
         let Proposal { text, notes, .. } = advice.proposal.unwrap();
@@ -153,6 +149,18 @@ impl AcceptedHome {
     }
 }
 
+fn here_in(world: &World) -> Here {
+    if world.is_standalone() { Here::Outside } else { Here::Host("host1".into()) }
+}
+
+fn read_home(world: World, files: &[PolicyFile]) -> Home {
+    let here = here_in(&world);
+    let findings = block_on_local(reading::read_simulated(world, None, &|_| ())).unwrap();
+    let zone = findings.zone.clone().unwrap();
+    let setting = Setting { here, doors: BTreeMap::new(), ledger: Default::default(), zone };
+    Home::new(findings, files, setting).unwrap()
+}
+
 fn moment(minute: usize) -> String {
     format!("{} {:02}:{:02}", DAYS[minute / DAY], minute % DAY / 60, minute % 60)
 }
@@ -209,10 +217,8 @@ fn minutes_off(hours: &str) -> Vec<bool> {
 }
 
 fn off_at_night(home: &Home, answers: &mut Answers) {
-    answers.choices_for_all.push(ChoiceKind::Stop);
-    answers
-        .hours
-        .extend(home.sleepers().into_iter().map(|host| (host.clone(), HostHours::AT_NIGHT)));
+    let hours: HostHours = "01:00-07:00".parse().unwrap();
+    answers.hours.extend(home.sleepers().into_iter().map(|host| (host.clone(), hours.clone())));
 }
 
 fn assert_none(surprises: impl IntoIterator<Item = String>) {
@@ -251,6 +257,7 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
 #[test]
 fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
     let lab = "  - { vmid: 300, kind: vm, name: lab, host: host3, state: stopped, disks: [{ storage: nas }] }";
+    let last = json!({ "match": { "type": "ct" }, "otherwise": "shutdown" });
     for (choice, line, rule) in [
         (None, "it shuts down with", json!({ "otherwise": "shutdown" })),
         (Some(ChoiceKind::Move), "it moves to another host", json!({ "prefer": ["host3"] })),
@@ -262,17 +269,16 @@ fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
         assert!(home.line(300).contains(line), "{}", home.line(300));
         let mut expected = rule;
         expected["match"] = json!({ "vmid": [300] });
-        assert_eq!(home.policy["guests"][0], expected);
+        assert_eq!(home.policy["guests"], json!([expected, last]));
     }
 }
 
 #[test]
 #[ignore = "slow; tests/run proposals runs it"]
 fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
-    let guests =
-        "  - { vmid: 200, kind: vm, name: truenas, host: host2, hostpci: ['0000:01:00.0'] }
+    let guests = "  - { vmid: 200, kind: vm, name: router, host: host2, hostpci: ['0000:01:00.0'] }
   - { vmid: 201, kind: ct, name: wiki, host: host2, disks: [{ storage: nas }] }";
-    let home = AcceptedHome::of(&format!("{REFERENCE}{guests}"), |_, _| ());
+    let home = AcceptedHome::of(&format!("{REFERENCE}{guests}"), off_at_night);
     assert!(home.line(200).contains("Keeps host2 on"), "{}", home.line(200));
     assert_none(home.surprises(json!([]), SETTLED));
 }
@@ -318,7 +324,7 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
   - { vmid: 303, kind: ct, name: pihole, host: host3, disks: [{ storage: local-lvm }] }";
     let world = format!("{HABITS}{quiet}");
     let by_history = AcceptedHome::of(&world, |_, _| ());
-    assert!(by_history.text.contains("host3-in-use"), "{}", by_history.text);
+    assert!(by_history.text.contains("host3-hours"), "{}", by_history.text);
 
     for hours in ["always", "00:00-23:59"] {
         let home = AcceptedHome::of(&world, off("host3", hours));
@@ -336,7 +342,7 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
     }
 
     let changed = by_history.again(&world, off("host3", "always"));
-    assert!(!changed.text.contains("host3-in-use"), "{}", changed.text);
+    assert!(!changed.text.contains("host3-hours"), "{}", changed.text);
 }
 
 /// A policy for [`HABITS`] that its owner has written.
@@ -379,9 +385,6 @@ fn typed_hours_leave_a_keep_rule_alone_and_always_on_names_what_it_removes() {
     });
     assert_eq!(home.line(301), "Keeps host3 on.");
     assert!(home.notes.concat().contains("no longer has `knock: true`"), "{:?}", home.notes);
-
-    let on_demand = AcceptedHome::with_policy(HABITS, OWN_POLICY, off("host3", "always"));
-    assert!(on_demand.line(301).starts_with("Shuts down"), "{}", on_demand.line(301));
 }
 
 #[test]
@@ -396,10 +399,65 @@ fn a_planned_qdevice_does_not_replace_the_place_of_one_that_runs() {
 }
 
 #[test]
-fn an_essential_guest_is_not_shut_down_for_a_host_on_demand() {
-    let nas = "  - { vmid: 302, kind: vm, name: truenas, host: host3, hostpci: ['0000:02:00.0'] }";
-    let home = AcceptedHome::of(&format!("{HABITS}{nas}"), off("host3", "always"));
-    assert_eq!(home.line(302), "Keeps host3 on. It looks like a NAS.");
+fn an_essential_guest_is_shut_down_only_if_its_owner_deselects_it() {
+    let router =
+        "  - { vmid: 302, kind: vm, name: router, host: host3, hostpci: ['0000:02:00.0'] }";
+    let world = format!("{HABITS}{router}");
+    let home = AcceptedHome::of(&world, off("host3", "always"));
+    assert_eq!(home.line(302), "Keeps host3 on. It looks like a router.");
+
+    let deselected = home.again(&world, |_, answers| {
+        answers.reachable.insert(Vmid(302), Reach::WithItsHost);
+    });
+    assert!(deselected.line(302).starts_with("Shuts down with host3"), "{}", deselected.text);
+}
+
+#[test]
+fn the_last_rule_does_not_catch_an_essential_guest_when_its_host_first_gets_hours() {
+    let world = HABITS.replace("always_on: true", "always_on: true, votes: 3");
+    let first = AcceptedHome::of(&world, off("host2", "never"));
+    assert!(!first.text.contains("201"), "{}", first.text);
+
+    let later = first.again(&world, off("host2", "01:00-07:00"));
+    assert!(later.line(201).starts_with("Moves to host1"), "{}", later.text);
+}
+
+#[test]
+fn a_later_run_adds_the_last_rule_only_on_request_and_changes_no_present_guest() {
+    let enter = AcceptedHome::with_policy(HABITS, OWN_POLICY, |_, _| ());
+    assert_eq!(enter.text, OWN_POLICY);
+
+    let with_rule =
+        AcceptedHome::with_policy(HABITS, OWN_POLICY, |_, answers| answers.last_rule = Some(true));
+    assert!(with_rule.text.contains("{ any: true }, otherwise: shutdown"), "{}", with_rule.text);
+    for vmid in [201, 202, 301] {
+        assert_eq!(with_rule.line(vmid), enter.line(vmid), "{}", with_rule.text);
+    }
+}
+
+#[test]
+#[ignore = "slow; tests/run proposals runs it"]
+fn vms_migrate_only_as_far_as_they_fit_on_the_always_on_host_together() {
+    let vm = |vmid| {
+        format!(
+            "  - {{ vmid: {vmid}, kind: vm, host: host2, memory_mib: 12288, \
+             disks: [{{ storage: nas }}] }}\n"
+        )
+    };
+    let world = format!(
+        "hosts:
+  - {{ name: host1, votes: 2, always_on: true, memory_gib: 16 }}
+  - {{ name: host2, mac: 'a8:a1:59:00:00:02', memory_gib: 128 }}
+storages: [{{ name: nas, kind: nfs, shared: true }}]
+guests:
+{}",
+        (201..=206).map(vm).collect::<String>()
+    );
+
+    let home = AcceptedHome::of(&world, off_at_night);
+    assert!(home.line(201).starts_with("Migrates live to host1"), "{}", home.line(201));
+    assert!(home.line(206).starts_with("Shuts down with host2"), "{}", home.line(206));
+    assert_none(home.surprises(json!([]), SETTLED));
 }
 
 #[test]
@@ -436,11 +494,8 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     let changed = home.again(&more_votes, |present, _| {
         // This is how a later `spot setup` finds the new saving.
         let judged = WholeAdvice::judging(present);
-        assert!(judged.waits_for_votes(present));
         let host2 = &AdviceSummary::of(present, &judged, Mover::Spot).hosts[1];
-        assert_eq!(host2.sentence, "Stays on for dns (201) and desktop (202).");
-        let decided = WholeAdvice::deciding_open_guests(present).unwrap();
-        assert!(AdviceSummary::of(present, &decided, Mover::Spot).hosts[1].can_sleep);
+        assert_eq!(host2.sentence, "Stays on for dns (201).");
     });
     assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
     assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
@@ -454,60 +509,33 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
 /// A mini PC, a tower with a NAS, and a gaming host. Each has one vote.
 const TOWER: &str = include_str!("../it/advise/tower.yaml");
 
-/// The offer for `host` on the first screen, and the home whose owner has taken it.
-fn take_offer(world: &str, host: &str) -> (SleepOffer, AcceptedHome) {
-    let taken = std::cell::OnceCell::new();
-    let home = AcceptedHome::of(world, |home, answers| {
-        let shown = WholeAdvice::proposing(home, answers).unwrap();
-        let untried = UntriedOffer::of(home, answers, &shown, &host.into()).expect("an offer");
-        untried.offer.apply(answers);
-        taken.set(untried.offer).unwrap();
-    });
-    (taken.into_inner().unwrap(), home)
-}
-
 #[test]
-fn the_offer_for_a_host_is_all_that_it_needs_to_sleep() {
-    let (offer, home) = take_offer(TOWER, "host2");
-    assert_eq!(
-        offer.conditions,
-        "truenas (210), docker (211) and jellyfin (212) are shut down with it, and you set 3 votes \
-         for host1 (votes 3/1/1)"
-    );
-
-    let more_votes = TOWER.replace("always_on: true", "always_on: true, votes: 3");
-    let changed = home.again(&more_votes, |present, _| {
-        let saved = AdviceSummary::of(present, &WholeAdvice::judging(present), Mover::Spot);
-        assert_eq!(saved.hosts[1].hours, offer.result);
-    });
-    assert_eq!(changed.screen.hosts[1].hours, "off from 22:00 to 17:30");
-}
-
-#[test]
-fn the_offer_moves_a_dns_server_only_if_it_fits() {
-    for (memory, choice) in [(512, ChoiceKind::MoveOnce), (16384, ChoiceKind::Stop)] {
+fn a_dns_server_moves_only_if_it_fits() {
+    let tower = TOWER.replace("always_on: true", "always_on: true, votes: 3");
+    for (memory, line) in [(512, "Moves to host1"), (16384, "Keeps host2 on")] {
         let dns = format!(
             "  - {{ vmid: 213, kind: ct, name: dns, host: host2, memory_mib: {memory}, \
              disks: [{{ storage: local-lvm }}] }}"
         );
-        let (offer, _) = take_offer(&format!("{TOWER}{dns}"), "host2");
-        assert_eq!(offer.choices[&Vmid(213)], choice, "{}", offer.conditions);
+        let home = AcceptedHome::of(&format!("{tower}{dns}"), off_at_night);
+        assert!(home.line(213).starts_with(line), "{}", home.line(213));
     }
 }
 
 #[test]
-fn the_offer_gives_hours_to_a_host_whose_guests_show_no_use() {
-    let quiet: Vec<_> = TOWER.lines().filter(|line| !line.contains("jellyfin")).collect();
-    let (offer, home) = take_offer(&quiet.join("\n"), "host2");
-    assert_eq!(offer.result, "off from 01:00 to 07:00");
-    assert!(home.text.contains("host2-hours"), "{}", home.text);
+fn without_regular_use_a_host_is_always_on_unless_its_guests_are_usually_stopped() {
+    let quiet: Vec<_> = TOWER.lines().filter(|line| !line.contains("habits")).collect();
+    let lab = "\n  - { vmid: 301, kind: vm, name: lab, host: host3, state: stopped }";
+    let home = AcceptedHome::of(&(quiet.join("\n") + lab), |_, _| ());
+
+    assert_eq!(home.screen.hosts[1].sentence, "Always on.");
+    assert_eq!(home.screen.hosts[2].sentence, "Off until you request it (`spot up host3`).");
 }
 
 #[test]
-fn the_offer_for_one_of_two_hosts_is_saved_before_the_qdevice_exists() {
+fn the_rules_for_one_of_two_hosts_are_saved_before_the_qdevice_exists() {
     let pair: Vec<_> = TOWER.lines().filter(|line| !line.contains("host3")).collect();
-    let (offer, home) = take_offer(&pair.join("\n"), "host2");
-    assert!(offer.vote_change.is_some(), "{}", offer.conditions);
+    let home = AcceptedHome::of(&pair.join("\n"), off_at_night);
     assert!(home.line(210).starts_with("Shuts down with host2"), "{}", home.line(210));
 }
 

@@ -1,19 +1,14 @@
-//! The questions of `spot advise` at a terminal: the few that come before the proposal, and those
-//! that change one of its lines.
+//! The questions that change a line of the screen. Some of them also come before the proposal.
 
 use std::net::Ipv4Addr;
 
-use jiff::civil::Time;
-use spot_advise::answers::{
-    Answers, ChoiceKind, DoorAnswer, HostHours, HourRange, Mover, QnetdPlace, TypedHours,
-};
-use spot_advise::choices::{StopRisk, StuckGuest};
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, Mover, QnetdPlace};
+use spot_advise::choices::StuckGuest;
 use spot_advise::dependencies::{self, DeclaredNeeds};
 use spot_advise::roles::{EssentialRole, usual_port};
-use spot_advise::sleep_offer::SleepOffer;
-use spot_advise::{Home, doors, needs, prices, votes};
-use spot_messages::{list, phrase};
-use spot_model::{HostName, Vmid};
+use spot_advise::{Home, WholeAdvice, doors, prices};
+use spot_messages::phrase;
+use spot_model::Vmid;
 use spot_policy::Policy;
 
 use super::options::{self, or_none};
@@ -34,82 +29,18 @@ pub enum ScreenReply {
 /// The questions about one home, whose answers go to `answers`.
 pub struct Interview<'a> {
     pub prompter: &'a mut Prompter,
+    pub console: &'a Console,
+    /// The home before any answer has changed it.
     pub home: &'a Home,
     pub answers: &'a mut Answers,
     /// The present policy, if the proposal cannot replace it.
     pub unchangeable_policy: Option<&'a Policy>,
 }
 
-fn says_on_or_off(hours: &str) -> bool {
-    TypedHours::read(hours).is_ok_and(|typed| typed.state.is_some())
-}
-
-/// Whether these hours include 04:00, when hardly anybody wants a host to be on.
-fn includes_night(from: Time, until: Time) -> bool {
-    let night = Time::constant(4, 0, 0, 0);
-    if from < until { (from..until).contains(&night) } else { !(until..from).contains(&night) }
-}
-
-/// Whether the owner reads these hours as those in which a host is on.
-fn are_hours_on(hours: &HostHours) -> bool {
-    matches!(hours, HostHours::History | HostHours::Unchanged) || hours.is_given_as_hours_on()
-}
-
-/// Whether hours without `on` or `off` probably mean off. They were typed in place of `proposal`,
-/// for a host that has the `current` hours.
-fn likely_mean_off(from: Time, until: Time, proposal: &HostHours, current: &HostHours) -> bool {
-    let is_all_day = from == until;
-    if is_all_day {
-        !are_hours_on(current)
-    } else {
-        includes_night(from, until) && !are_hours_on(proposal)
-    }
-}
-
 impl Interview<'_> {
-    /// Asks for what the cluster cannot tell: where its QDevice runs, hours without a history, and
-    /// the server of a storage.
-    pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
-        let home = self.home;
-        if home.lacks_qnetd() && self.answers.qnetd.is_none() {
-            self.change_qnetd()?;
-        }
-
-        let may_sleep = votes::of(self.home).may_sleep;
-        let mut hosts = Vec::new();
-        for host in needs::of(home, self.answers, &Default::default()) {
-            if host.enough_history || !may_sleep.contains(&host.name) {
-                continue;
-            }
-            let has_hours = self.answers.hours.contains_key(&host.name)
-                || needs::has_fixed_hours(home, &host.name);
-            if !has_hours {
-                hosts.push(host.name);
-            }
-        }
-
-        if !hosts.is_empty() {
-            let text = format!(
-                "PVE has less than a week of history. You can change each host's hours on the next \
-                 screen. In which hours may {} be off? Type `always` for only on demand",
-                list(&hosts)
-            );
-            let at_night = HostHours::AT_NIGHT;
-            let hours = self.hours(&text, &list(&hosts), &at_night, &at_night)?;
-            self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours.clone())));
-        }
-
-        if home.was_advised {
-            return Ok(());
-        }
-        for storage in dependencies::storages(home) {
-            let is_known = self.answers.servers.contains_key(&storage.name)
-                || dependencies::certain_server(home, storage).is_some();
-            if !is_known && !may_sleep.is_empty() {
-                self.change_server(&storage.name)?;
-            }
-        }
-        Ok(())
+    /// What the answers so far lead to.
+    pub fn proposal(&self) -> anyhow::Result<(Home, WholeAdvice)> {
+        WholeAdvice::proposing(self.home, self.answers).map_err(anyhow::Error::msg)
     }
 
     /// Asks what to do with the screen, whose changeable `lines` are chosen by number. Enter
@@ -132,24 +63,25 @@ impl Interview<'_> {
         Ok(reply?.unwrap_or(ScreenReply::Accept))
     }
 
+    /// `home` and `review` are what the screen shows.
     pub fn change(
         &mut self,
-        console: &Console,
         line: &ScreenLine,
+        home: &Home,
         review: &Review,
     ) -> anyhow::Result<()> {
         match line {
-            ScreenLine::Host(host) => self.change_host(host, review),
-            ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
+            ScreenLine::Host(host) => self.change_host(host, home),
+            ScreenLine::Guest(vmid) => self.change_guest(*vmid, home, review),
+            ScreenLine::LastRule => self.offer_last_rule(home),
             ScreenLine::Storage(name) => self.change_server(name),
-            ScreenLine::Offer(offer) => self.take_offer(console, offer, review),
-            ScreenLine::Quorum => self.change_quorum(console, review),
+            ScreenLine::Quorum => self.change_quorum(home, &review.advice),
             ScreenLine::Qnetd => self.change_qnetd(),
-            ScreenLine::Electricity => self.change_electricity(),
+            ScreenLine::Electricity => self.change_electricity(home),
         }
     }
 
-    fn text<T>(
+    pub fn text<T>(
         &mut self,
         text: &str,
         proposal: &str,
@@ -159,96 +91,21 @@ impl Interview<'_> {
         Ok(self.prompter.text(question, read)?.expect("a terminal gives an answer"))
     }
 
-    /// Asks for the hours of `hosts`, and what they mean if neither `on` nor `off` was typed.
-    fn hours(
-        &mut self,
-        text: &str,
-        hosts: &str,
-        proposal: &HostHours,
-        current: &HostHours,
-    ) -> anyhow::Result<HostHours> {
-        let read = |typed: &str| Ok((typed.parse::<HostHours>()?, says_on_or_off(typed)));
-        let (hours, is_clear) = self.text(text, &proposal.with_on_or_off(), read)?;
-        let HostHours::Off { days, from, until } = hours else { return Ok(hours) };
-        if is_clear {
-            return Ok(hours);
-        }
-
-        let question = format!("Should {hosts} be on or off in these hours?");
-        let items =
-            [format!("On {hours}, and otherwise off"), format!("Off {hours}, and otherwise on")];
-        let meanings = [HostHours::on(vec![HourRange { days, from, until }]), hours];
-        let likely = usize::from(likely_mean_off(from, until, proposal, current));
-        Ok(meanings[self.prompter.menu(&question, &items, likely)?].clone())
-    }
-
-    fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
-        let needs = review.advice.needs.iter().find(|needs| needs.name == *host);
-        let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours.clone());
-        let typed = match current {
-            HostHours::Off { .. } | HostHours::On(_) => current.clone(),
-            _ => self.home.saved_hours(host).unwrap_or(HostHours::AT_NIGHT),
+    pub fn yes_or_no(&mut self, question: &str, proposal: bool) -> anyhow::Result<bool> {
+        let answer = if proposal {
+            self.prompter.accept("", question)?
+        } else {
+            self.prompter.decide("", question, None)?
         };
-
-        let mut choices = Vec::new();
-        if needs.is_none_or(|needs| needs.enough_history) {
-            choices.push((HostHours::History, "History: on in its usual hours of use".into()));
-        }
-        choices.push((typed.clone(), "Hours that you type".to_owned()));
-        choices.push((HostHours::OnDemand, format!("On demand: off until `spot up {host}`")));
-        choices.push((HostHours::AlwaysOn, "Always on".to_owned()));
-        if current == HostHours::Unchanged || self.home.has_windows(host) {
-            choices.push((HostHours::Unchanged, "Unchanged: as in your present policy".to_owned()));
-        }
-
-        let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
-        let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
-        let mut chosen = hours
-            [self.prompter.menu(&format!("Which hours should {host} have?"), &items, proposal)?]
-        .clone();
-        if chosen == typed {
-            let text = format!(
-                "When is {host} off or on? Type for example `off 01:00-07:00`, `on 17:00-23:00` \
-                 or `on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00`"
-            );
-            chosen = self.hours(&text, host.as_str(), &typed, &current)?;
-        }
-
-        if chosen == HostHours::AlwaysOn {
-            // Nothing is left to choose for its guests.
-            let guests = &self.home.findings.seen.guests;
-            self.answers.choices.retain(|vmid, _| guests[vmid].host != *host);
-        }
-        self.answers.hours.insert(host.clone(), chosen);
-        Ok(())
+        Ok(answer == Some(true))
     }
 
-    /// Nothing changes if the owner declines the risk of other votes that the offer needs.
-    fn take_offer(
-        &mut self,
-        console: &Console,
-        offer: &SleepOffer,
-        review: &Review,
-    ) -> anyhow::Result<()> {
-        if offer.vote_change.is_some() && self.answers.vote_change.is_none() {
-            // The menu proposes this change.
-            self.answers.vote_change = offer.vote_change;
-            self.change_quorum(console, review)?;
-            if self.answers.vote_change.is_none() {
-                return Ok(());
-            }
-        }
-
-        offer.apply(self.answers);
-        Ok(())
-    }
-
-    fn change_quorum(&mut self, console: &Console, review: &Review) -> anyhow::Result<()> {
+    pub fn change_quorum(&mut self, home: &Home, advice: &WholeAdvice) -> anyhow::Result<()> {
         let policy = self.unchangeable_policy;
-        quorum_line::choose(self.prompter, console, self.home, review, self.answers, policy)
+        quorum_line::choose(self.prompter, self.console, home, advice, self.answers, policy)
     }
 
-    fn change_electricity(&mut self) -> anyhow::Result<()> {
+    fn change_electricity(&mut self, home: &Home) -> anyhow::Result<()> {
         let tariff = &mut self.answers.tariff;
         let current = tariff.price_text();
         let text = format!("What does a kWh cost, such as 0.32 EUR? Enter keeps {current}");
@@ -258,8 +115,8 @@ impl Interview<'_> {
             tariff.set_price(price);
         }
 
-        for host in self.home.sleepers() {
-            let current = tariff.saved_watts(&self.home.policy, host);
+        for host in home.sleepers() {
+            let current = tariff.saved_watts(&home.policy, host);
             let text = format!("How many watts does {host} draw when idle? Enter keeps {current}");
             if let Some(watts) = self.prompter.optional(&text, options::watts)? {
                 tariff.watts.insert(host.clone(), watts);
@@ -268,7 +125,7 @@ impl Interview<'_> {
         Ok(())
     }
 
-    fn change_qnetd(&mut self) -> anyhow::Result<()> {
+    pub fn change_qnetd(&mut self) -> anyhow::Result<()> {
         let home = self.home;
         let address = home.qnetd_address();
         let known = self.answers.qnetd.clone().or_else(|| home.at_address(address?));
@@ -283,7 +140,7 @@ impl Interview<'_> {
         Ok(())
     }
 
-    fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
+    pub fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
         let home = self.home;
         let server = dependencies::storages(home)
             .into_iter()
@@ -302,12 +159,12 @@ impl Interview<'_> {
         Ok(())
     }
 
-    fn change_guest(&mut self, vmid: Vmid, review: &Review) -> anyhow::Result<()> {
+    fn change_guest(&mut self, vmid: Vmid, home: &Home, review: &Review) -> anyhow::Result<()> {
         let Some(guest) = review.advice.guest(vmid) else {
             return Ok(());
         };
         let group = prices::groups(
-            self.home,
+            home,
             &review.advice.needs,
             &self.answers.tariff,
             std::slice::from_ref(guest),
@@ -353,36 +210,39 @@ impl Interview<'_> {
 
     /// Asks who uses a NAS, and whether the guest gets a door.
     fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
-        let home = self.home;
         let vmid = guest.vmid;
-        if guest.care.and_then(StopRisk::role) == Some(EssentialRole::Nas) {
-            let advice = spot_advise::WholeAdvice::proposing(home, self.answers)
-                .map_err(anyhow::Error::msg)?;
-            let users =
-                advice.dependencies.named_users(vmid).into_iter().map(|user| home.short_name(user));
-            let text = format!(
-                "spot keeps {} running while guests use its shares. Which guests mount these \
-                 shares in their own system",
-                home.label(vmid)
-            );
-            let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
-            self.answers.users.insert(vmid, users);
+        if guest.role() == Some(EssentialRole::Nas) {
+            self.ask_for_users(vmid)?;
         }
-
-        if doors::has_door_or_knock(home, vmid) {
+        if doors::has_door_or_knock(self.home, vmid) {
             return Ok(());
         }
 
-        let text = format!("Should {} start when somebody connects to it?", home.label(vmid));
         let is_proposed = review.advice.doors.iter().any(|door| door.guest == vmid)
             || review.summary.guests.iter().any(|guest| guest.vmid == vmid && guest.lacks_door);
-        let wanted = if is_proposed {
-            self.prompter.accept("", &text)?
-        } else {
-            self.prompter.decide("", &text, None)?
-        };
+        self.ask_about_door(vmid, is_proposed)
+    }
 
-        let door = if wanted == Some(true) { Some(self.ask_for_door(vmid)?) } else { None };
+    pub fn ask_for_users(&mut self, nas: Vmid) -> anyhow::Result<()> {
+        let home = self.home;
+        let users = DeclaredNeeds::of(home, self.answers).named_users(nas);
+        let users = or_none(users.into_iter().map(|user| home.short_name(user)));
+        let text = format!(
+            "Which guests mount the shares of {}? spot starts it before them, and stops it after \
+             them",
+            home.label(nas)
+        );
+
+        let users = self.text(&text, &users, |text| options::guests(home, text))?;
+        self.answers.users.insert(nas, users);
+        Ok(())
+    }
+
+    pub fn ask_about_door(&mut self, vmid: Vmid, is_proposed: bool) -> anyhow::Result<()> {
+        let text = format!("Should {} start when somebody connects to it?", self.home.label(vmid));
+        let is_wanted = self.yes_or_no(&text, is_proposed)?;
+
+        let door = if is_wanted { Some(self.ask_for_door(vmid)?) } else { None };
         self.answers.doors.insert(vmid, door);
         Ok(())
     }
@@ -423,29 +283,5 @@ impl Interview<'_> {
         let text = "The ports to which clients connect, such as 8096 or 22,27015/udp";
         let door = self.prompter.text(question(text, ports), read_ports)?;
         Ok(DoorAnswer { address, ..door.expect("a terminal gives an answer") })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn bare_hours_that_replace_hours_on_are_proposed_as_hours_on() {
-        let hours = |text: &str| text.parse::<HostHours>().unwrap();
-
-        for (typed, proposal, current, means_off) in [
-            ("Sat,Sun all day", "on Mon-Fri 19-1", "on Mon-Fri 19-1", false),
-            ("Sat,Sun all day", "on 17-23", "on 17-23", false),
-            ("Sat,Sun all day", "off 01-07", "history", false),
-            ("Sat,Sun all day", "off Sun all day", "off Sun all day", true),
-            ("20:00-05:00", "on 17-23", "on 17-23", false),
-            ("23:00-06:00", "off 01-07", "history", true),
-            ("17:00-23:00", "off 01-07", "off 01-07", false),
-        ] {
-            let HostHours::Off { from, until, .. } = hours(typed) else { panic!("{typed}") };
-            let is_off = likely_mean_off(from, until, &hours(proposal), &hours(current));
-            assert_eq!(is_off, means_off, "{typed} in place of {proposal}, now {current}");
-        }
     }
 }

@@ -77,22 +77,9 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
             let window = |WindowText { from, length }: &WindowText| format!("{from} for {length}");
             let hours = needs.hours_a_week;
             let windows = list(needs.windows.iter().map(window));
-            out += &text(
-                console,
-                "  ",
-                &format!(
-                    "Windows that cover this use with a margin ({hours} h a week): {windows}."
-                ),
-            );
+            out += &text(console, "  ", &format!("Its windows ({hours} h a week): {windows}."));
         } else if needs.renewed {
-            out += &text(
-                console,
-                "  ",
-                &format!(
-                    "It has no hours of regular use, so it gets no window. `spot up {host}` wakes \
-                     it."
-                ),
-            );
+            out += &text(console, "  ", &format!("It gets no window. `spot up {host}` wakes it."));
         }
         out += &items(console, &needs.notes);
     }
@@ -108,11 +95,7 @@ fn votes(console: &Console, votes: &VoteAdvice) -> String {
 fn guests(console: &Console, groups: &[GuestGroup]) -> String {
     if groups.is_empty() {
         return title(console, "What keeps each host on")
-            + &text(
-                console,
-                "  ",
-                "No guest keeps a host on: each can move, or its rule lets it stop.",
-            );
+            + &text(console, "  ", "No guest keeps a host on.");
     }
     let mut out = title(console, "What keeps each host on")
         + &text(
@@ -196,16 +179,14 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
     let rows: Vec<_> = [titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)).collect();
     out += &table(console, &rows);
 
-    let moves = week.moves_a_day;
+    let moves = if week.moves_a_day > 0.0 {
+        format!("Moves of guests a day: {}. ", week.moves_a_day)
+    } else {
+        String::new()
+    };
     let stops = week.interruptions_a_day;
-    out += &format!(
-        "\n{}\n",
-        text(
-            console,
-            "  ",
-            &format!("Moves of guests a day: {moves}. Interruptions a day: {stops}.")
-        )
-    );
+    out +=
+        &format!("\n{}\n", text(console, "  ", &format!("{moves}Interruptions a day: {stops}.")));
 
     let missed = week.missed.iter().map(|missed| {
         let length = about(missed.until.duration_since(missed.from).unsigned_abs());
@@ -234,7 +215,8 @@ pub(super) fn written(
     saved: &SavedAdvice,
     occasion: &Occasion,
 ) -> String {
-    let mut sentences = vec![format!("The policy is written to {}.", file.display())];
+    let verb = if saved.changed_policy { "is written to" } else { "is unchanged in" };
+    let mut sentences = vec![format!("The policy {verb} {}.", file.display())];
     sentences.extend(
         saved
             .backup

@@ -8,7 +8,7 @@ use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover, QnetdPlace};
 use spot_advise::savings::Tariff;
-use spot_advise::{Home, dependencies};
+use spot_advise::{Home, WholeAdvice, dependencies};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::Price;
@@ -30,7 +30,7 @@ pub struct AdviseAnswers {
     /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", always (on only on demand), never,
     /// history (derived from past usage) or unchanged. After the word on, when they are on instead:
     /// "on Mon-Fri 19:00-01:00, Sat,Sun 09:00-24:00". Without HOST, the hours apply to all hosts
-    /// that may sleep
+    /// that may sleep. With --yes, a NAS or backup server is shut down only on such a host
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
     /// Whether spot or you migrate the guests that move to another host for good (move-once). By
@@ -178,13 +178,14 @@ impl AdviseAnswers {
 }
 
 /// The options that give these answers again.
-pub fn as_options(answers: &Answers) -> String {
+pub fn as_options(answers: &Answers, advice: &WholeAdvice) -> String {
     let mut options = Vec::new();
     if answers.takes_proposal {
         options.push("--yes".to_owned());
     }
-    options
-        .extend(answers.choices.iter().map(|(vmid, choice)| format!("--choose {vmid}={choice}")));
+    let answered: BTreeSet<_> = answers.choices.keys().chain(answers.reachable.keys()).collect();
+    let guests = answered.into_iter().filter_map(|vmid| advice.guest(*vmid));
+    options.extend(guests.map(|guest| format!("--choose {}={}", guest.vmid, guest.chosen)));
     options.extend(answers.choices_for_all.iter().map(|choice| format!("--choose {choice}")));
     options.extend(
         answers
@@ -244,7 +245,9 @@ fn sleeper(home: &Home, option: &str, host: &HostName) -> anyhow::Result<HostNam
 /// Guests by their numbers or names, or none.
 pub fn guests(home: &Home, text: &str) -> Result<BTreeSet<Vmid>, String> {
     let mut found = BTreeSet::new();
-    for guest in text.split([',', ' ']).filter(|name| !name.is_empty() && *name != NONE) {
+    for guest in
+        text.split([',', ' ']).filter(|name| !name.is_empty() && !name.eq_ignore_ascii_case(NONE))
+    {
         let called = home.guests_called(guest);
         if called.is_empty() {
             let why = format!("no guest is called `{guest}`");
@@ -307,7 +310,7 @@ fn pair(text: &str) -> Result<(String, String), String> {
 }
 
 /// `host2=01:00-07:00`, or the hours alone
-fn host_hours(text: &str) -> Result<(Option<HostName>, HostHours), String> {
+pub fn host_hours(text: &str) -> Result<(Option<HostName>, HostHours), String> {
     match text.split_once('=') {
         Some((host, hours)) => Ok((Some(parse::host(host)?), hours.parse()?)),
         None => Ok((None, text.parse()?)),

@@ -60,27 +60,23 @@ impl PresentPolicy {
             return Some("Quorum: say where the QDevice runs".to_owned());
         }
 
-        let (hosts, _) = self.proposal_that_frees_hosts()?;
-        Some(format!("Guests: see the proposal that lets {} sleep", list(hosts)))
+        let freed = list(self.hosts_freed_by_votes()?);
+        (!freed.is_empty()).then(|| format!("Guests: see the proposal that lets {freed} sleep"))
     }
 
-    /// The hosts that only undecided guests keep on, as after a change of the votes, and the
-    /// proposal for those guests.
-    fn proposal_that_frees_hosts(&self) -> Option<(Vec<HostName>, WholeAdvice)> {
+    /// The hosts whose guests were left in place for the votes, which have changed since.
+    fn hosts_freed_by_votes(&self) -> Option<Vec<HostName>> {
         let (home, _) = self.cluster.as_ref()?;
         let kept_on = self.hosts_kept_on();
-        let advice = WholeAdvice::deciding_open_guests(home).ok()?;
+        let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
+        let (home, advice) = WholeAdvice::proposing(home, &answers).ok()?;
 
-        let freed: Vec<_> = AdviceSummary::of(home, &advice, Mover::Spot)
-            .hosts
-            .into_iter()
-            .filter(|host| host.can_sleep && kept_on.contains(&host.name))
-            .map(|host| host.name)
-            .collect();
-        (!freed.is_empty()).then_some((freed, advice))
+        let hosts = AdviceSummary::of(&home, &advice, answers.mover).hosts.into_iter();
+        let freed = hosts.filter(|host| host.can_sleep && kept_on.contains(&host.name));
+        Some(freed.map(|host| host.name).collect())
     }
 
-    /// What it saves with the present votes, what those cost, and what a new advice would save.
+    /// What it saves with the present votes, and what those cost.
     pub async fn saving(&self) -> anyhow::Result<Vec<String>> {
         let Some((home, occasion)) = &self.cluster else { return Ok(Vec::new()) };
         let tariff = Tariff { price: occasion.price.clone(), ..Tariff::default() };
@@ -95,17 +91,7 @@ impl PresentPolicy {
             format!("The estimate may be too low, because the guests of {off} cannot be read now.")
         });
 
-        let mut lines: Vec<_> = std::iter::once(saving).chain(doubt).chain(quorum).collect();
-        if let Some((hosts, advice)) = self.proposal_that_frees_hosts() {
-            let hosts = list(hosts);
-            let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..answers };
-            let saving = Review::of(home, &answers, advice).await?.savings.a_year;
-            lines.push(format!(
-                "The votes let {hosts} sleep, but some guests have no rule for that yet. With the \
-                 rules that spot proposes, you save about {saving} a year in total."
-            ));
-        }
-        Ok(lines)
+        Ok(std::iter::once(saving).chain(doubt).chain(quorum).collect())
     }
 }
 

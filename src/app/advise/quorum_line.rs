@@ -1,10 +1,10 @@
-//! The line of the screen that says what the votes cost, and the options behind it.
+//! The question about the votes, and the line of the screen that says what they cost.
 
 use std::net::IpAddr;
 
-use spot_advise::Home;
 use spot_advise::answers::{Answers, QnetdPlace, VoteChange};
 use spot_advise::votes::{self, VoteRemedies};
+use spot_advise::{Home, WholeAdvice};
 use spot_messages::{list, phrase};
 use spot_model::quorum::advise::Change;
 use spot_policy::Policy;
@@ -25,14 +25,10 @@ pub fn sentence(
     answers: &Answers,
     number: Option<usize>,
 ) -> Option<String> {
+    let limit = review.advice.limit_of_votes(home)?;
     let cost = review.savings.cost_of_quorum.as_ref()?;
-    // Then the votes alone would not save that much, and the offer names the rest.
-    let is_offered = review.offers.iter().any(|replayed| replayed.offer.vote_change.is_some());
-    if is_offered && answers.vote_change.is_none() {
-        return None;
-    }
 
-    let another = if review.lets_a_host_sleep() { "another" } else { "about" };
+    let another = if review.lets_a_host_sleep() { "up to another" } else { "up to" };
     let has_remedy = votes::remedies(home).is_some_and(|remedies| !remedies.changes.is_empty());
     let more = match (answers.vote_change, number) {
         (Some(change), _) => {
@@ -44,13 +40,15 @@ pub fn sentence(
         (None, None) if has_remedy => {
             format!("`spot quorum --advise` shows how to save {another} {cost} a year.")
         }
-        (None, Some(number)) => format!("That costs {cost} a year. Type {number} for details."),
-        (None, None) if home.findings.seen.has_ha_guests() => {
-            format!("That costs {cost} a year. {}", phrase!(ADVISE, "votes/ha"))
+        (None, Some(number)) => {
+            format!("That costs up to {cost} a year. Type {number} for details.")
         }
-        (None, None) => format!("That costs {cost} a year."),
+        (None, None) if home.findings.seen.has_ha_guests() => {
+            format!("That costs up to {cost} a year. {}", phrase!(ADVISE, "votes/ha"))
+        }
+        (None, None) => format!("That costs up to {cost} a year."),
     };
-    Some(format!("{} {more}", votes::limit_sentence(home)))
+    Some(format!("{limit} {more}"))
 }
 
 fn done(change: VoteChange) -> &'static str {
@@ -103,12 +101,12 @@ pub fn choose(
     prompter: &mut Prompter,
     console: &Console,
     home: &Home,
-    review: &Review,
+    advice: &WholeAdvice,
     answers: &mut Answers,
     unchangeable_policy: Option<&Policy>,
 ) -> anyhow::Result<()> {
     let show = |text: String| output::raw(text.as_bytes());
-    let state = review.advice.votes.sentences.first().map_or("", String::as_str);
+    let state = advice.votes.sentences.first().map_or("", String::as_str);
     show(title(console, "Quorum") + &text(console, "  ", state))?;
 
     let Some(remedies) = votes::remedies(home).filter(|remedies| !remedies.changes.is_empty())
@@ -119,8 +117,7 @@ pub fn choose(
             "spot finds no change of the votes that would help. `spot quorum --advise` says why."
                 .to_owned()
         };
-        show(format!("\n{}", text(console, "  ", &why)))?;
-        return pause(prompter);
+        return Ok(show(format!("\n{}", text(console, "  ", &why)))?);
     };
 
     show(options(console, home, &remedies))?;
@@ -159,7 +156,7 @@ pub fn choose(
             + "\n"
             + &text(console, "  ", note),
     )?;
-    pause(prompter)
+    prompter.optional("\nPress Enter to go on", |_| Ok(())).map(drop)
 }
 
 fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
@@ -202,8 +199,4 @@ fn ask_for_address(prompter: &mut Prompter, home: &Home) -> anyhow::Result<Optio
         "Where will the QDevice run? Type the IP address of that machine, or Enter to decide later",
         read,
     )
-}
-
-fn pause(prompter: &mut Prompter) -> anyhow::Result<()> {
-    prompter.optional("\nPress Enter to return to the proposal", |_| Ok(())).map(drop)
 }

@@ -9,15 +9,13 @@ use serde::Serialize;
 use spot_advise::answers::Answers;
 use spot_advise::prices::{self, GuestGroup};
 use spot_advise::savings::{Tariff, YearlySaving};
-use spot_advise::sleep_offer::{SleepOffer, UntriedOffer};
 use spot_advise::summary::AdviceSummary;
-use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
-use spot_advise::{Home, WholeAdvice, votes};
+use spot_advise::trial::{OnFor, PlayedHost, PlayedWeek, Trial};
+use spot_advise::{Home, WholeAdvice};
 use spot_model::HostName;
 use spot_policy::Policy;
 use tracing::subscriber::NoSubscriber;
 
-use crate::terminal::output;
 use crate::terminal::questions::Progress;
 
 /// How the owner says where the QDevice's server runs, without being asked.
@@ -34,14 +32,6 @@ pub struct Review {
     pub groups: Vec<GuestGroup>,
     pub savings: SavingsPart,
     pub assumed: Vec<String>,
-    pub offers: Vec<ReplayedOffer>,
-}
-
-/// An offer under which its host has slept in the simulated week.
-pub struct ReplayedOffer {
-    pub offer: SleepOffer,
-    /// What a year would save in addition.
-    pub saving: YearlySaving,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -49,34 +39,45 @@ pub struct SavingsPart {
     pub week: PlayedWeek,
     pub a_year: YearlySaving,
     pub a_year_by_host: BTreeMap<HostName, YearlySaving>,
-    /// What a year would save in addition, if no host had to stay on for its vote; `null` if the
-    /// votes keep no host on.
+    /// What a year would save in addition at most, if no host had to stay on for its vote; `null`
+    /// if the votes keep no host on.
     pub cost_of_quorum: Option<YearlySaving>,
 }
 
 impl SavingsPart {
-    fn of(week: PlayedWeek, policy: &Policy, tariff: &Tariff) -> SavingsPart {
-        let of_host = |host: &PlayedHost| tariff.yearly(watt_hours(host, policy, tariff));
+    fn of(week: PlayedWeek, summary: &AdviceSummary, policy: &Policy, tariff: &Tariff) -> Self {
+        let yearly = |hosts: &[PlayedHost], hours: &dyn Fn(&PlayedHost) -> f64| {
+            let watt_hours =
+                |host: &PlayedHost| hours(host) * tariff.saved_watts(policy, &host.name);
+            // The sum of nothing is -0.
+            tariff.yearly(hosts.iter().map(watt_hours).sum::<f64>().abs())
+        };
+        let hours_off = |host: &PlayedHost| host.hours_off;
+        let for_vote = |host: &PlayedHost| hours_for_vote(host, summary);
+        let has_voter = week.hosts.iter().any(|host| counts_as_sleep(for_vote(host)));
+
         SavingsPart {
-            a_year: tariff.yearly(total_watt_hours(&week, policy, tariff)),
+            a_year: yearly(&week.hosts, &hours_off),
             a_year_by_host: week
                 .hosts
                 .iter()
-                .map(|host| (host.name.clone(), of_host(host)))
+                .map(|host| (host.name.clone(), yearly(std::slice::from_ref(host), &hours_off)))
                 .collect(),
-            cost_of_quorum: None,
+            cost_of_quorum: has_voter.then(|| yearly(&week.hosts, &for_vote)),
             week,
         }
     }
 }
 
-fn watt_hours(host: &PlayedHost, policy: &Policy, tariff: &Tariff) -> f64 {
-    host.hours_off * tariff.saved_watts(policy, &host.name)
-}
-
-fn total_watt_hours(week: &PlayedWeek, policy: &Policy, tariff: &Tariff) -> f64 {
-    // The sum of nothing is -0.
-    week.hosts.iter().map(|host| watt_hours(host, policy, tariff)).sum::<f64>().abs()
+/// The hours in which a host was on only because of the votes. A voter's guests may have been left
+/// in place, because it is on anyway.
+fn hours_for_vote(host: &PlayedHost, summary: &AdviceSummary) -> f64 {
+    let causes: &[OnFor] = match summary.hosts.iter().find(|other| other.name == host.name) {
+        Some(host) if host.can_sleep => &[OnFor::Vote],
+        Some(host) if host.is_on_for_vote => &[OnFor::Vote, OnFor::Blocked],
+        Some(_) | None => &[],
+    };
+    causes.iter().filter_map(|cause| host.hours_on_for.get(cause)).sum()
 }
 
 fn counts_as_sleep(hours_a_week: f64) -> bool {
@@ -84,12 +85,9 @@ fn counts_as_sleep(hours_a_week: f64) -> bool {
 }
 
 /// The last seven days under an advice, and what is assumed for them.
-async fn replay(
-    home: &Home,
-    advice: &WholeAdvice,
-    title: &str,
-) -> anyhow::Result<(PlayedWeek, Vec<String>)> {
+async fn replay(home: &Home, advice: &WholeAdvice) -> anyhow::Result<(PlayedWeek, Vec<String>)> {
     let (trial, assumed) = Trial::of(home, advice).map_err(anyhow::Error::msg)?;
+    let title = "Replaying the last seven days on a simulated copy of the cluster.";
     let progress = Progress::of_steps(title, 7);
 
     // In the log, simulated requests and power-offs would look like real ones. The replay's tasks
@@ -102,9 +100,9 @@ async fn replay(
 
 impl Review {
     pub async fn of(home: &Home, answers: &Answers, advice: WholeAdvice) -> anyhow::Result<Review> {
-        let title = "Replaying the last seven days on a simulated copy of the cluster.";
-        let (mut week, mut assumed) = replay(home, &advice, title).await?;
+        let (mut week, mut assumed) = replay(home, &advice).await?;
         week.name_real_obstacles(home, &advice);
+        week.forget_missed_jobs(home);
 
         let tariff = &answers.tariff;
         let hosts: Vec<_> = advice.votes.may_sleep.iter().collect();
@@ -116,18 +114,11 @@ impl Review {
             .cloned()
             .collect();
 
-        // The advice is complete without this figure.
-        let cost_of_quorum =
-            cost_of_quorum(home, answers, &advice, &week).await.unwrap_or_else(|why| {
-                output::remark(&format!("The cost of the quorum could not be estimated: {why:#}"));
-                None
-            });
-
+        let summary = AdviceSummary::of(home, &advice, answers.mover);
         Ok(Review {
-            offers: offers(home, answers, &advice, &week).await,
-            summary: AdviceSummary::of(home, &advice, answers.mover),
             groups: prices::groups(home, &advice.needs, tariff, &listed),
-            savings: SavingsPart { cost_of_quorum, ..SavingsPart::of(week, &home.policy, tariff) },
+            savings: SavingsPart::of(week, &summary, &home.policy, tariff),
+            summary,
             assumed,
             advice,
         })
@@ -137,68 +128,4 @@ impl Review {
     pub fn lets_a_host_sleep(&self) -> bool {
         self.savings.week.hosts.iter().any(|host| counts_as_sleep(host.hours_off))
     }
-}
-
-/// The offer for each host that a proposal has left on in `week`, if a replay shows that it helps.
-async fn offers(
-    home: &Home,
-    answers: &Answers,
-    advice: &WholeAdvice,
-    week: &PlayedWeek,
-) -> Vec<ReplayedOffer> {
-    if advice.proposal.is_none() {
-        return Vec::new();
-    }
-
-    let tariff = &answers.tariff;
-    let saved = |week: &PlayedWeek| total_watt_hours(week, &home.policy, tariff);
-    let mut offers = Vec::new();
-    for host in home.sleepers().into_iter().filter(|host| !has_slept(host, week)) {
-        let Some(untried) = UntriedOffer::of(home, answers, advice, host) else { continue };
-        let title = format!("Replaying them again to see whether {host} could sleep.");
-        let other = match replay(&untried.home, &untried.advice, &title).await {
-            Ok((other, _)) => other,
-            Err(why) => {
-                output::remark(&format!("The sleep of {host} could not be simulated: {why:#}"));
-                continue;
-            }
-        };
-
-        let gain = saved(&other) - saved(week);
-        if has_slept(host, &other) && gain > 0.0 {
-            offers.push(ReplayedOffer { offer: untried.offer, saving: tariff.yearly(gain) });
-        }
-    }
-    offers
-}
-
-fn has_slept(host: &HostName, week: &PlayedWeek) -> bool {
-    week.hosts.iter().any(|played| played.name == *host && counts_as_sleep(played.hours_off))
-}
-
-/// Replays the same week with the same answers, but with votes that keep no host on, and returns
-/// how much more that saves than `week`.
-async fn cost_of_quorum(
-    home: &Home,
-    answers: &Answers,
-    advice: &WholeAdvice,
-    week: &PlayedWeek,
-) -> anyhow::Result<Option<YearlySaving>> {
-    let waits_for_votes = advice.waits_for_votes(home);
-    let Some(home) = votes::unlimited(home) else { return Ok(None) };
-    let unlimited = match advice.proposal {
-        Some(_) => WholeAdvice::proposing(&home, answers).map_err(anyhow::Error::msg)?,
-        None if waits_for_votes => {
-            WholeAdvice::deciding_open_guests(&home).map_err(anyhow::Error::msg)?
-        }
-        None => WholeAdvice::judging(&home),
-    };
-    let (other, _) = replay(&home, &unlimited, "Replaying them again with other votes.").await?;
-
-    let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
-    let tariff = &answers.tariff;
-    let saved = |week| total_watt_hours(week, &home.policy, tariff);
-    let gain = saved(&other) - saved(week);
-    let is_gain = gain > 0.0 && counts_as_sleep(hours_off(&other) - hours_off(week));
-    Ok(is_gain.then(|| tariff.yearly(gain)))
 }

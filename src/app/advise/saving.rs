@@ -62,6 +62,10 @@ pub fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::R
     Err(anyhow!("{why}; {remedy}"))
 }
 
+pub fn has_text(file: &Path, text: &str) -> bool {
+    std::fs::read_to_string(file).is_ok_and(|present| present == text)
+}
+
 /// Writes the policy, and returns where the file that it replaces is kept.
 pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {
     if file.is_file() || file.is_symlink() {

@@ -2,28 +2,31 @@
 
 use std::collections::BTreeSet;
 
-use spot_advise::answers::{Answers, HostHours};
+use spot_advise::answers::Answers;
+use spot_advise::last_rule::LastRule;
 use spot_advise::savings::Tariff;
-use spot_advise::sleep_offer::SleepOffer;
-use spot_advise::summary::{GuestFate, GuestSummary};
-use spot_advise::trial::PlayedHost;
-use spot_advise::{Home, STOP_TAG, time_zone, votes};
+use spot_advise::summary::{GuestFate, GuestSummary, HostSummary};
+use spot_advise::trial::{OnFor, PlayedHost};
+use spot_advise::{Home, time_zone, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
+use super::quorum_line;
 use super::review::{QNETD_HINT, Review};
-use super::{offer_line, quorum_line};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, escaped, table};
 
+/// A host that was on for a cause for so many hours of the simulated week gets a remark about it.
+const NOTABLE_HOURS: f64 = 2.0;
+
 /// A line that the owner can change.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScreenLine {
     Host(HostName),
     Guest(Vmid),
+    LastRule,
     Storage(String),
-    Offer(SleepOffer),
     Quorum,
     Qnetd,
     Electricity,
@@ -65,12 +68,12 @@ impl AdviceScreen {
             rows: Vec::new(),
             line_numbers,
             saving: saving_sentence(home, review, "This"),
-            remarks: remarks(console, home, review, line_numbers),
+            remarks: remarks(console, home, review, answers, line_numbers),
         };
 
-        screen.add_hosts_and_guests(home, review, answers);
+        screen.add_hosts_and_guests(home, review);
+        screen.add_last_rule(home, review);
         screen.add_storages(home, review);
-        screen.add_offers(review, answers);
         screen.add_quorum(home, review, answers);
         screen.add_qnetd(home, answers);
         let electricity = electricity(home, &answers.tariff);
@@ -145,13 +148,14 @@ impl AdviceScreen {
     }
 
     /// Each host, followed by those of its guests for which there is a choice.
-    fn add_hosts_and_guests(&mut self, home: &Home, review: &Review, answers: &Answers) {
+    fn add_hosts_and_guests(&mut self, home: &Home, review: &Review) {
         for host in &review.summary.hosts {
             let name = &host.name;
-            let is_adjustable = home.adjustable_hosts().contains(&name)
-                || answers.hours.get(name) == Some(&HostHours::AlwaysOn);
+            let is_adjustable = home.adjustable_hosts().contains(&name) || home.has_new_hours(name);
             let line = is_adjustable.then(|| ScreenLine::Host(name.clone()));
+            let row_of_host = self.rows.len();
             self.add(line, name.as_str(), host.sentence.clone());
+
             let with_choice =
                 review.summary.guests.iter().filter(|guest| {
                     guest.host == *name && review.advice.guest(guest.vmid).is_some()
@@ -159,6 +163,30 @@ impl AdviceScreen {
             for guest in with_choice {
                 self.add_guest(guest);
             }
+
+            if let Some(remedy) = self.how_to_free(host, review) {
+                self.rows[row_of_host].sentence += &format!(" {remedy}");
+            }
+        }
+    }
+
+    /// The lines or the options with which guests would no longer keep `host` on.
+    fn how_to_free(&self, host: &HostSummary, review: &Review) -> Option<String> {
+        if self.line_numbers == LineNumbers::Hidden {
+            return options_that_free(host).filter(|_| review.advice.proposal.is_some());
+        }
+
+        let lines = self.lines();
+        let number = |vmid| lines.iter().position(|line| *line == ScreenLine::Guest(vmid));
+        let numbers = list(host.holders.iter().filter_map(|(vmid, _)| Some(number(*vmid)? + 1)));
+        (!numbers.is_empty()).then(|| format!("To change that, type {numbers}."))
+    }
+
+    /// The owner can add or take back only a last rule that the present policy lacks.
+    fn add_last_rule(&mut self, home: &Home, review: &Review) {
+        if !home.sleepers().is_empty() {
+            let line = LastRule::offered(home).map(|_| ScreenLine::LastRule);
+            self.add(line, "New guests", LastRule::effect_in(&review.advice.policy).to_owned());
         }
     }
 
@@ -186,25 +214,12 @@ impl AdviceScreen {
         }
     }
 
-    fn add_offers(&mut self, review: &Review, answers: &Answers) {
-        for replayed in &review.offers {
-            let offer = &replayed.offer;
-            let sentence = offer_line::sentence(replayed, review, answers, self.next_number());
-
-            self.refer_to_next_line(&offer.host);
-            let subject = format!("Let {} sleep", offer.host);
-            self.add(Some(ScreenLine::Offer(offer.clone())), &subject, sentence);
-        }
-    }
-
     fn add_quorum(&mut self, home: &Home, review: &Review, answers: &Answers) {
         let number = self.next_number();
         let Some(sentence) = quorum_line::sentence(home, review, answers, number) else { return };
 
         for host in review.summary.hosts.iter().filter(|host| host.is_on_for_vote) {
-            if review.offers.iter().all(|replayed| replayed.offer.host != host.name) {
-                self.refer_to_next_line(&host.name);
-            }
+            self.refer_to_next_line(&host.name);
         }
         self.add(Some(ScreenLine::Quorum), "Quorum", sentence);
     }
@@ -239,6 +254,14 @@ impl AdviceScreen {
             self.add(None, "Extra wakes", sentence);
         }
     }
+}
+
+/// The options with which guests would no longer keep `host` on, as a sentence.
+pub(super) fn options_that_free(host: &HostSummary) -> Option<String> {
+    let options: Vec<_> =
+        host.holders.iter().map(|(vmid, choice)| format!("--choose {vmid}={choice}")).collect();
+    (!options.is_empty())
+        .then(|| format!("To let {} sleep, add `{}`.", host.name, options.join(" ")))
 }
 
 fn sleepers(review: &Review) -> impl Iterator<Item = &HostName> {
@@ -322,26 +345,32 @@ fn emptied_hosts_remark(review: &Review) -> Option<String> {
 }
 
 /// What the owner should know before they accept.
-fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers) -> Vec<String> {
+fn remarks(
+    console: &Console,
+    home: &Home,
+    review: &Review,
+    answers: &Answers,
+    numbers: LineNumbers,
+) -> Vec<String> {
     let advice = &review.advice;
     let mut remarks = review.summary.obstacles.clone();
     if numbers == LineNumbers::Shown {
         remarks.extend(emptied_hosts_remark(review));
     }
 
-    if review.lets_a_host_sleep() && !home.was_advised {
+    for vmid in answers.choices.keys().filter(|vmid| advice.guest(**vmid).is_none()) {
+        let host = &home.findings.seen.guests[vmid].host;
+        let guest = home.label(*vmid);
+        remarks
+            .push(format!("Your choice for {guest} has no effect, because {host} is always on."));
+    }
+
+    if review.lets_a_host_sleep() && home.is_first_run {
         remarks.push(
             "At first, running hosts stay on for four hours, or for as long as a guest is in \
              use. spot may notify you of that."
                 .to_owned(),
         );
-    }
-    if review.lets_a_host_sleep() && advice.policy.has_stop_tag_rule() && !has_rule_for_all(review)
-    {
-        remarks.push(format!(
-            "A new guest with a local disk keeps its host on while it runs. To have it shut down \
-             with its host, give it the tag `{STOP_TAG}` in PVE."
-        ));
     }
 
     if review.summary.voters_rotate {
@@ -351,8 +380,10 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
                 .to_owned(),
         );
     }
-    let has_remedy = review.savings.cost_of_quorum.is_some() || !review.offers.is_empty();
-    if advice.votes.may_sleep.is_empty() && !has_remedy {
+    let has_quorum_line = review.savings.cost_of_quorum.is_some();
+    if home.sleepers().is_empty() && numbers == LineNumbers::Hidden {
+        remarks.push("To let a host sleep, give it hours with `--off HOST=HOURS`.".to_owned());
+    } else if advice.votes.may_sleep.is_empty() && !home.sleepers().is_empty() && !has_quorum_line {
         remarks.extend(advice.votes.sentences.first().cloned());
     }
     remarks.extend(spare_vote_remark(home));
@@ -380,10 +411,6 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
     remarks
 }
 
-fn has_rule_for_all(review: &Review) -> bool {
-    review.advice.policy.guest_rules().iter().any(|rule| rule.matches.any)
-}
-
 fn spare_vote_remark(home: &Home) -> Option<String> {
     if let Some(votes) = votes::missing_spare_for_ha(home) {
         let risk = phrase!(ADVISE, "spare/risk");
@@ -401,6 +428,21 @@ fn spare_vote_remark(home: &Home) -> Option<String> {
     })
 }
 
+/// Names the guests for which `host` was on, because no always-on host takes them.
+fn lack_of_room_remark(review: &Review, host: &HostName) -> Option<String> {
+    let has_no_target = |guest: &&GuestSummary| {
+        guest.fate == GuestFate::Migrates
+            && review.advice.guest(guest.vmid).is_some_and(|guest| guest.live_target.is_none())
+    };
+    let guests = list(review.summary.guests.iter().filter(has_no_target).map(|guest| &guest.label));
+    (!guests.is_empty()).then(|| {
+        format!(
+            "{host} is also on because no always-on host has room for {guests}. To change that, \
+             choose `shutdown` in the line of the guest, or with `--choose`."
+        )
+    })
+}
+
 /// What went wrong in the simulated week.
 fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let week = &review.savings.week;
@@ -408,10 +450,16 @@ fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String>
     let can_sleep = |host: &&PlayedHost| {
         review.summary.hosts.iter().any(|summary| summary.name == host.name && summary.can_sleep)
     };
-    for PlayedHost { name: host, blocked_by, .. } in week.hosts.iter().filter(can_sleep) {
-        if let Some(block) = blocked_by {
-            let block = console.localised(block);
-            remarks.push(format!("{host} stayed on longest for this reason: {block}."));
+    for played in week.hosts.iter().filter(can_sleep) {
+        let host = &played.name;
+        if let Some(block) = &played.blocked_by {
+            let remedy = played.remedy.iter().map(|remedy| format!(" To change that, {remedy}."));
+            let remedy: String = remedy.collect();
+            let remark = format!("{host} stayed on longest for this reason: {block}.{remedy}");
+            remarks.push(console.localised(&remark).to_string());
+        }
+        if played.hours_on_for.get(&OnFor::Room).is_some_and(|hours| *hours >= NOTABLE_HOURS) {
+            remarks.extend(lack_of_room_remark(review, host));
         }
     }
 

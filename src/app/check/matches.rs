@@ -1,20 +1,25 @@
 //! Guest rules that match no guest, and the doubt that guests without a known name leave about that.
 
-use spot_advise::{MOVE_TAG, STOP_TAG};
+use spot_advise::last_rule::LastRule;
 use spot_model::ObservationPart;
 use spot_planner::facts::{Facts, Guest};
 use spot_planner::plan::PlanContext;
-use spot_policy::Match;
+use spot_policy::{Match, STOP_TAG};
 use spot_yaml::reader::nearest;
 
 use super::topic::Topic;
 use super::warnings::{PolicyWarning, WarningSubject};
 
+/// The tag of the manual's rule that lets a guest migrate with its disks.
+const MOVE_TAG: &str = "spot-move";
+
 /// A warning if the guest rule at `index` is known to match no guest, although it is meant to.
 pub fn unmatched_rule(ctx: &PlanContext<'_>, index: usize) -> Option<PolicyWarning> {
-    let matches = &ctx.policy.guest_rules().get(index)?.matches;
-    // The advice writes rules for these tags in advance, for guests that get them later.
-    let is_for_later = matches!(matches.tag.as_deref(), Some(STOP_TAG | MOVE_TAG));
+    let rule = ctx.policy.guest_rules().get(index)?;
+    let matches = &rule.matches;
+    // These rules are written in advance, for guests that are created or tagged later.
+    let is_for_later =
+        LastRule::of(rule).is_some() || matches!(matches.tag.as_deref(), Some(STOP_TAG | MOVE_TAG));
     let has_guests = ctx.guests().any(|guest| rule_index(ctx, guest) == Some(index));
     if is_for_later
         || has_guests

@@ -65,14 +65,14 @@ pub use stories::HELP as STORY_HELP;
 
 pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     if args.setup {
-        return setup::play(yes).await;
+        return setup::play(args, yes).await;
     }
     if !args.story.is_empty() {
         return stories::play(&args.story, args.json).await;
     }
 
     if args.advise {
-        return advice::show(args).await;
+        return advice::show(args, yes).await;
     }
     play(args, Home::read(args)?).await
 }

@@ -5,8 +5,8 @@ use spot_model::Mode;
 
 use super::arming::{self, ConfigEdit};
 use super::waking::Tested;
-use super::{LocalSystem, Setup, advice_in_git, is_in_git, say};
-use crate::advise::AdviceScope;
+use super::{LocalSystem, Setup, advice_in_git, is_in_git, say, say_saving};
+use crate::advise::{AdviceScope, PresentPolicy};
 use crate::config::{Config, address};
 use crate::terminal::questions::Prompt;
 
@@ -23,21 +23,26 @@ enum Choice {
 }
 
 impl<S: LocalSystem> Setup<'_, S> {
-    /// `improvement` is what a new advice would improve, which is then proposed.
-    pub(super) async fn revisit(&mut self, improvement: Option<String>) -> anyhow::Result<()> {
+    /// If a new advice would improve the `present` policy, that is proposed.
+    pub(super) async fn revisit(&mut self, present: &PresentPolicy) -> anyhow::Result<()> {
         let config = self.config()?;
-        let first = improvement.map(|line| (Choice::Advice, line));
+        let first = present.improvement().map(|line| (Choice::Advice, line));
         let (choices, lines): (Vec<Choice>, Vec<String>) =
             first.into_iter().chain(self.choices(&config).await?).unzip();
         let question = "These are your earlier choices. Which one do you want to change?";
         let chosen = self.prompter.menu(question, &lines, 0)?;
+
+        // The replay takes a while, and whoever changes something should not have to wait for it.
+        if matches!(choices[chosen], Choice::Nothing | Choice::GoOn) {
+            say_saving(present).await?;
+        }
 
         let change = match choices[chosen] {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
             Choice::Advice if is_in_git(&config) => return say(&advice_in_git(&config)),
             Choice::Advice => {
-                self.advise(AdviceScope::OpenChoices).await?;
+                self.advise(AdviceScope::AllHosts).await?;
                 return self.finish().await;
             }
             Choice::TestWakes => {
@@ -81,7 +86,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !is_finished {
             choices.push((Choice::GoOn, "None: go on with the steps that are left".to_owned()));
         }
-        choices.push((Choice::Nothing, "None: end the setup".to_owned()));
+        choices.push((Choice::Nothing, "None: show the saving, and end the setup".to_owned()));
         choices.push((
             Choice::Advice,
             format!("Hours, guests and quorum (may sleep: {})", or_none(list(sleepers))),

@@ -9,8 +9,7 @@ use std::time::Duration;
 use fastrand::Rng;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot_advise::answers::{Answers, ChoiceKind, Mover};
-use spot_advise::summary::{AdviceSummary, GuestFate};
+use spot_advise::answers::{Answers, HostHours, Mover};
 use spot_advise::trial::{Trial, WARM_UP};
 use spot_advise::{Home, WholeAdvice};
 use spot_backend::Call;
@@ -155,7 +154,7 @@ impl House {
     pub async fn lived(&self, weeks: u32) -> HouseOutcome {
         let here = Here::Host("host1".into());
         let home = read_home(self.world(now(), &[]), here.clone()).await;
-        let advice = accepted_advice(&home);
+        let (home, advice) = accepted_advice(&home);
 
         let startup = advice.startup_commands(&home).into_iter().map(|(_, command)| command);
         let commands: Vec<_> = startup.collect();
@@ -211,17 +210,15 @@ fn container(vmid: Vmid, name: &str, habits: Value) -> Value {
     })
 }
 
-/// The owner accepts the proposal, and the `--choose` that it names for a guest that keeps host2
-/// on.
-fn accepted_advice(home: &Home) -> WholeAdvice {
-    let mut answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
-    let first = WholeAdvice::proposing(home, &answers).expect("a proposal");
-
-    let guests = AdviceSummary::of(home, &first, answers.mover).guests;
-    let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
-    answers.choices.extend(holders.map(|guest| (guest.vmid, ChoiceKind::Stop)));
-    assert_eq!(answers.choices.keys().collect::<Vec<_>>(), [&NAS]);
-
+/// The owner accepts the suggested hours, and says which guests mount the NAS.
+fn accepted_advice(home: &Home) -> (Home, WholeAdvice) {
+    let answers = Answers {
+        takes_proposal: true,
+        mover: Mover::Spot,
+        hours: [("host2".into(), HostHours::History)].into(),
+        users: [(NAS, [FILMS, MUSIC].into())].into(),
+        ..Answers::default()
+    };
     WholeAdvice::proposing(home, &answers).expect("a proposal")
 }
 

@@ -1,4 +1,4 @@
-//! The Quorum line of the advice, on a cluster with one vote for each host.
+//! The question about the votes and the Quorum line of the advice, on a cluster with one vote for each host.
 
 use super::{SPEED, advise, typed, typed_with};
 use crate::fixture::Home;
@@ -23,18 +23,16 @@ tokens:
     rights: { by: { /: [Sys.Audit, Datastore.Audit, Pool.Audit], /vms: [VM.Audit] } }
 ";
 
-/// Step 2 of `spot setup` is this screen too. `SNAPSHOTS=overwrite` writes the file again.
+/// Step 2 of `spot setup` is this too. `SNAPSHOTS=overwrite` writes the file again.
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
-fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
+fn the_questions_lead_from_a_host_on_demand_to_the_steps_for_more_votes() {
     let home = Home::without_policy(WORLD, SPEED).with_env("COLUMNS", "100");
-    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["5", "more", "", "q"]);
-    assert_eq!(code, 0, "{out}{err}");
+    let (code, out, err) = typed(&home, &["", "on demand", "", "", "more", "", "q"]);
+    assert!(code == 0 && err.contains("Which do you want? [1]"), "{out}{err}");
 
-    let (first, again) = out.rsplit_once("\nWHAT HAS CHANGED").expect("two screens");
-    snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
-    let again = again.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(again.contains("changed the votes, you save"), "{again}");
+    let (shown, _) = out.rsplit_once("\nNEXT STEPS").expect(&out);
+    snapbox::assert_data_eq!(shown.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
 }
 
 #[test]
@@ -42,10 +40,11 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
 fn typed_weekdays_show_only_the_lines_that_they_change() {
     let world = WORLD.replace("always_on: true", "always_on: true, votes: 3");
     let home = Home::without_policy(&world, SPEED).with_env("COLUMNS", "100");
-    let lines = ["1", "hours", "on Mon-Fri 17:00-23:00", ""];
+    let lines = ["", "", "", "1", "Mon-Fri 17:00-23:00", ""];
     let (code, out, err) = typed_with(&home, &["--off=host3=always", "--price=0.35"], &lines);
     assert_eq!(code, 0, "{out}{err}");
 
+    assert!(!out.contains("QUORUM"), "the votes are enough: {out}");
     let (_, changes) = out.split_once("WHAT HAS CHANGED").expect(&out);
     assert!(changes.contains("On Mon-Fri 17:00-23:00."), "{out}");
     assert!(changes.contains(" in your currency) a year"), "{out}");
@@ -63,7 +62,7 @@ fn with_enough_votes_the_screen_says_that_all_guests_would_leave_a_host() {
         .replace("always_on: true", "always_on: true, votes: 3")
         .replace("name: desktop,", "name: dns,")
         .replace(", habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]", "");
-    let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &["q"]);
+    let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &["17-23", "", "", "", "q"]);
     assert!(code == 0 && out.contains("No guest will stay on host2."), "{out}{err}");
 }
 
@@ -71,7 +70,7 @@ fn with_enough_votes_the_screen_says_that_all_guests_would_leave_a_host() {
 #[ignore = "slow; tests/run advise runs it"]
 fn guest_disks_on_shared_storage_leave_only_the_qdevice() {
     let home = Home::without_policy(&WORLD.replace("'backup,iso'", "'backup,rootdir'"), SPEED);
-    let (code, out, err) = typed(&home, &["5", "2", "raspberry", "192.168.1.5", "", ""]);
+    let (code, out, err) = typed(&home, &["", "", "", "", "2", "raspberry", "192.168.1.5", "", ""]);
     assert!(code == 0 && err.contains("is not an IP address"), "{out}{err}");
     for part in ["not offered", "Proxmox discourages", "pvecm qdevice setup 192.168.1.5 --force"] {
         assert!(out.contains(part), "{part}: {out}");
@@ -82,10 +81,24 @@ fn guest_disks_on_shared_storage_leave_only_the_qdevice() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn two_hosts_are_offered_both_remedies() {
+    let pair = WORLD.lines().filter(|line| !line.contains("host3") && !line.contains("nightly"));
+    let home = Home::without_policy(&pair.collect::<Vec<_>>().join("\n"), SPEED);
+
+    let (code, out, err) = typed(&home, &["", "", "", "q"]);
+    assert!(code == 0 && out.contains("So no host may sleep."), "{out}{err}");
+    for choice in ["1. Leave it", "A QDevice on a separate machine", "More votes for host1", "[1]"]
+    {
+        assert!(err.contains(choice), "{choice}: {err}");
+    }
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn with_ha_guests_neither_change_is_recommended() {
     let home = Home::without_policy(&WORLD.replace("name: router,", "ha: started,"), SPEED);
-    let (code, out, err) = typed_with(&home, &["--spare=0"], &["5", "", "q"]);
-    assert!(code == 0 && out.contains("Type 5 for details"), "{out}{err}");
+    let (code, out, err) = typed_with(&home, &["--spare=0"], &["", "", "", "", "q"]);
+    assert!(code == 0 && out.contains("Type 6 for details"), "{out}{err}");
     assert!(out.contains("watchdog") && out.contains("neither is recommended"), "{out}");
     assert!(!out.contains("how to save") && !out.contains("pvecm"), "{out}");
 }
@@ -100,7 +113,7 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
     let (code, said) = home.run(&["advise", "--qnetd", "pi"]);
     assert!(code == 2 && said.contains("--qnetd: `pi` is neither a host nor"), "{said}");
 
-    let (code, out, err) = typed(&home, &["router", ""]);
+    let (code, out, err) = typed(&home, &["", "", "router", "", "", ""]);
     assert!(code == 0 && out.contains("Its server runs in router (100)."), "{out}{err}");
     assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: 100 }"));
 }
@@ -109,7 +122,8 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
 #[ignore = "slow; tests/run advise runs it"]
 fn an_answer_that_changes_nothing_repeats_no_line() {
     let home = Home::without_policy(WORLD, SPEED);
-    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["2", "", "", "q"]);
+    let (code, out, err) =
+        typed_with(&home, &["--off=host3=always"], &["", "", "", "", "2", "", "", "q"]);
     assert!(code == 0 && out.contains("The lines of the proposal are unchanged."), "{out}{err}");
     assert_eq!(out.matches("Time zone").count(), 1, "{out}");
 }

@@ -68,12 +68,13 @@ fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
         .collect();
     let before = Host::of(&pair);
 
-    let (code, said, _) = typed(&before, &OTHER_STEPS, &["2", "a qdevice", "192.168.1.5", "", ""]);
+    let (code, said, _) =
+        typed(&before, &OTHER_STEPS, &["", "", "a qdevice", "192.168.1.5", "", ""]);
     assert!(code == 1 && said.contains("You must still set up the QDevice"), "{code}: {said}");
-    let promised = kwh_after("you save about ", &said);
+    let promised = kwh_after("you save up to ", &said);
     let policy = before.text(POLICY_FILE);
     let qnetd = "quorum: { qnetd: outside }";
-    assert!(policy.contains(qnetd) && policy.contains("host2-in-use"), "{policy}");
+    assert!(policy.contains(qnetd) && policy.contains("host2-hours"), "{policy}");
     drop(before);
 
     let after = Host::of(&format!("{pair}qdevice: {{ algorithm: ffsplit, server: 192.168.1.5 }}"));
@@ -91,11 +92,12 @@ fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
     assert!(code == 0 && said.contains("1. Quorum: say where the QDevice runs"), "{said}");
 }
 
-/// `remedy` is what the owner types on the Quorum line, and `changed` the cluster after the `steps`.
+/// `remedy` is what the owner types at the question about the votes, and `changed` the cluster after the `steps`.
 fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     let before = Host::of(STOCK);
     let answers = [&OTHER_STEPS[..], &["--off=host3=always"]].concat();
-    let (code, said, _) = typed(&before, &answers, &[&["5"][..], remedy, &["", ""]].concat());
+    let (code, said, _) =
+        typed(&before, &answers, &[&["", "", ""][..], remedy, &["", ""]].concat());
     assert_eq!(code, 0, "{said}");
 
     let mut rest = said.as_str();
@@ -104,7 +106,7 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     }
     assert!(rest.contains("To wait only once") && !said.contains("To revert"), "{said}");
 
-    let promised = kwh_after("This saves about ", &said) + kwh_after("save another ", &said);
+    let promised = kwh_after("This saves about ", &said) + kwh_after("up to another ", &said);
     let policy = before.text(POLICY_FILE);
     drop(before);
 
@@ -114,7 +116,7 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
 
     // The second line of the menu ends the setup.
     let (code, said, _) = typed(&after, &[], &["2"]);
-    assert!(code == 0 && !said.contains("save another"), "{said}");
+    assert!(code == 0 && !said.contains("up to another"), "{said}");
     let saving = kwh_after("Your policy saves about ", &said);
     assert!((saving - promised).abs() < 0.02 * promised, "{promised} kWh were promised: {said}");
     drop(after);

@@ -24,12 +24,10 @@ pub fn write_policy(home: &mut Home) {
 
     let findings = block_on_local(reading::read_simulated(past.world, policy.as_ref(), &|_| ()));
     let advised = spot_advise::Home::new(findings.expect("the cluster answers"), &files, setting)
-        .and_then(spot_advise::Home::with_rules_for_tags)
         .expect("the first policy is valid");
-    let proposal = WholeAdvice::proposing(&advised, &answers(home, &advised))
-        .expect("the answers are possible")
-        .proposal
-        .expect("it proposes");
+    let (_, advice) = WholeAdvice::proposing(&advised, &answers(home, &advised))
+        .expect("the answers are possible");
+    let proposal = advice.proposal.expect("it proposes");
 
     home.story["policy"] = serde_yaml::from_str(&proposal.text).expect("a policy is YAML");
     if home.story["policy"]["policies"].is_null() {

@@ -7,26 +7,27 @@ use spot_advise::{Home, Setting, reading};
 use spot_io::policy_source::read_folder;
 use spot_model::{Here, Mode};
 
-use crate::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
+use crate::advise::{AdviseArgs, Occasion, give, progress_of_reading};
 use crate::check;
 use crate::cli::{DemoArgs, simulate};
+use crate::terminal::questions::Prompter;
 use crate::terminal::{Exit, OutputArgs, output};
 
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");
-/// What the simulated owner changes in the proposal.
-const CHOICES: [&str; 2] = ["dns=move-once", "shutdown"];
 
-pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
+pub async fn show(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     let text = args.world.as_deref().map_or(Ok(WORLD.to_owned()), simulate::read_text)?;
     let world = spot_sim::World::read(&text).map_err(anyhow::Error::msg)?;
     let policy = args.policies.as_deref().map(check::load_policy).transpose()?;
     let files = args.policies.as_deref().map(|path| read_folder(path).files).unwrap_or_default();
 
     output::remark("This is `spot advise` on a simulated cluster with a month of history.");
-    let is_answered = args.world.is_none() && policy.is_none();
-    if is_answered {
-        output::remark("Its simulated owner has answered the questions already.");
+    let is_built_in = args.world.is_none() && policy.is_none();
+    let can_ask = Prompter::new(args.json).is_interactive();
+    let is_answered = is_built_in && !can_ask;
+    if is_answered && !yes {
+        output::remark("Its simulated owner has accepted every suggestion.");
     }
 
     let always_on = world.hosts().find(|host| host.always_on).map(|host| host.name.clone());
@@ -46,17 +47,10 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
         price_follows_signal: false,
         file: None,
         config_file: None,
-        yes: is_answered,
+        yes: yes || is_answered,
     };
 
-    let choices: &[&str] = if is_answered { &CHOICES } else { &[] };
-    let choose = choices
-        .iter()
-        .map(|choice| choice.parse())
-        .collect::<Result<_, String>>()
-        .map_err(anyhow::Error::msg)?;
-    let answers = AdviseAnswers { choose, ..AdviseAnswers::default() };
-    let args =
-        AdviseArgs { answers, output: OutputArgs { json: args.json }, ..AdviseArgs::default() };
+    let output = OutputArgs { json: args.json };
+    let args = AdviseArgs { answers: args.answers(), output, ..AdviseArgs::default() };
     give(home, &args, occasion).await
 }

@@ -1,4 +1,4 @@
-//! `spot demo --setup`: the real setup and the real service on a simulated stock cluster.
+//! `spot demo --setup`: the real setup and the real service on a simulated cluster.
 //!
 //! `pveum` changes the token of the simulated cluster, and `systemctl` runs `spot run` as a child
 //! of this process. All files are in a temporary folder, and packets go only to loopback.
@@ -19,7 +19,9 @@ use spot_sim::file::CardSetting;
 use spot_sim::{Event, Phase, ScaledClock, Scripted, SharedWorld, World, serve};
 
 use super::page::JournalFolder;
+use crate::cli::{DemoArgs, simulate};
 use crate::config::Config;
+use crate::files;
 use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
 use crate::terminal::questions::{Interrupted, Prompter};
@@ -32,10 +34,11 @@ const WORLD: &str = include_str!("stock.yaml");
 const RAISED_VOTES: u32 = 3;
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
+const TOKEN: &str = "spot@pve!spot";
 /// The secret of the API token, which is valid only in this simulated cluster.
 const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
-/// The always-on host of the simulated cluster.
+/// The always-on host of the simulated cluster, or a machine beside a standalone host.
 struct SimulatedHost {
     world: SharedWorld,
     clock: ScaledClock,
@@ -72,14 +75,14 @@ impl Leftovers {
     }
 }
 
-pub async fn play(yes: bool) -> anyhow::Result<Exit> {
+pub async fn play(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     let folder = JournalFolder::new()?;
     let config = folder.journal().with_file_name("spot.yaml");
     let leftovers = Arc::new(Mutex::new(Leftovers { service: None, folder: Some(folder) }));
     let at_interrupt = leftovers.clone();
     setup::on_interrupt(move || locked(&at_interrupt).remove())?;
 
-    let played = play_in(config, leftovers.clone(), yes).await;
+    let played = play_in(config, leftovers.clone(), args, yes).await;
     locked(&leftovers).remove();
     match played {
         Err(error) if error.is::<Interrupted>() => setup::stop_now(),
@@ -90,22 +93,19 @@ pub async fn play(yes: bool) -> anyhow::Result<Exit> {
 async fn play_in(
     config: PathBuf,
     leftovers: Arc<Mutex<Leftovers>>,
+    args: &DemoArgs,
     yes: bool,
 ) -> anyhow::Result<Exit> {
-    let now = crate::now();
-    let zone = jiff::tz::TimeZone::system();
-    let world =
-        format!("start: {now:.0}\ntimezone: {}\n{WORLD}", zone.iana_name().unwrap_or("UTC"));
-    let world = World::read(&world).map_err(anyhow::Error::msg)?;
+    let world = world_of(args)?;
     let node = world
         .hosts()
-        .find(|host| host.always_on)
+        .min_by_key(|host| !host.always_on)
         .map(|host| host.name.clone())
-        .context("one host is always on")?;
+        .context("the simulated cluster has no host")?;
 
     let clock = ScaledClock::new(world.start(), SPEED).map_err(anyhow::Error::msg)?;
     let world = Arc::new(Mutex::new(world));
-    let (access, certificates) = serve_in_background(world.clone(), clock)?;
+    let (mut access, certificates) = serve_in_background(world.clone(), clock)?;
     let url = access
         .hosts
         .iter()
@@ -132,15 +132,34 @@ async fn play_in(
         leftovers,
     };
 
-    let args = SetupArgs { access, ..SetupArgs::default() };
+    if host.is_beside_standalone() {
+        host.bring_token(&mut access)?;
+    }
+
+    let mut args = SetupArgs { access, advice: args.answers(), ..SetupArgs::default() };
     loop {
         let exit = setup::run(&host, &host.config, &args, yes).await?;
+        // A later run has its own menu.
+        args.advice.off.clear();
         if !wants_another_setup(&host, yes)? {
             let broken = locked(&host.world).tally().promises_broken;
             anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
             return Ok(exit);
         }
     }
+}
+
+/// The cluster begins at the present time, and by default in the time zone of this machine.
+fn world_of(args: &DemoArgs) -> anyhow::Result<World> {
+    let text = args.world.as_deref().map_or(Ok(WORLD.to_owned()), simulate::read_text)?;
+    // The errors of the file name its lines, so it is read once as it is.
+    World::read(&text).map_err(anyhow::Error::msg)?;
+
+    let mut keys: serde_yaml::Mapping = serde_yaml::from_str(&text)?;
+    let zone = jiff::tz::TimeZone::system();
+    keys.insert("start".into(), format!("{:.0}", crate::now()).into());
+    keys.entry("timezone".into()).or_insert(zone.iana_name().unwrap_or("UTC").into());
+    World::read(&serde_yaml::to_string(&keys)?).map_err(anyhow::Error::msg)
 }
 
 /// The menu after each setup. A change of the votes is followed by the setup, as in its steps.
@@ -160,7 +179,7 @@ fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> 
     }
 
     let mut choices = vec!["End the demo".to_owned(), "Run the setup again".to_owned()];
-    if !host.has_raised_votes() {
+    if host.can_raise_votes() {
         choices.push(format!("I have changed the votes ({RAISED_VOTES} for {})", host.node));
     }
 
@@ -219,6 +238,9 @@ fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl LocalSystem for SimulatedHost {
     fn pve(&self) -> anyhow::Result<Option<LocalPve>> {
+        if self.is_beside_standalone() {
+            return Ok(None);
+        }
         Ok(Some(LocalPve::Member {
             node: self.node.to_string(),
             url: self.url.clone(),
@@ -258,8 +280,39 @@ impl LocalSystem for SimulatedHost {
 }
 
 impl SimulatedHost {
-    fn has_raised_votes(&self) -> bool {
-        locked(&self.world).hosts().any(|host| host.votes == RAISED_VOTES)
+    fn is_beside_standalone(&self) -> bool {
+        locked(&self.world).is_standalone()
+    }
+
+    /// Does what the owner of a standalone host does by hand: creates the token there, and tells
+    /// the setup how that host is reached.
+    fn bring_token(&self, access: &mut AccessArgs) -> anyhow::Result<()> {
+        output::remark(&format!(
+            "(In this demo, the token has been created on {} for you.)",
+            self.node
+        ));
+        let rights = [
+            ("/".to_owned(), "Sys.Audit Datastore.Audit Pool.Audit"),
+            ("/vms".to_owned(), "VM.Audit VM.Migrate VM.PowerMgmt"),
+            (format!("/nodes/{}", self.node), "Sys.Audit Sys.PowerMgmt"),
+        ];
+        let rights = rights.map(|(path, names)| (path, names.split(' ').map(Into::into).collect()));
+        locked(&self.world).set_token(TOKEN, SECRET, rights.into());
+
+        let secret = self.config.with_file_name("token");
+        files::write_file(&secret, SECRET, 0o600)?;
+        access.token_id = Some(TOKEN.to_owned());
+        access.token_file = Some(secret);
+        access.url = Some(self.url.clone());
+        access.fingerprint = Some(self.certificate.clone());
+        access.here = Some("outside".to_owned());
+        Ok(())
+    }
+
+    /// Whether each host has one vote, and [`RAISED_VOTES`] would outweigh all the others.
+    fn can_raise_votes(&self) -> bool {
+        let votes: Vec<u32> = locked(&self.world).hosts().map(|host| host.votes).collect();
+        (2..=RAISED_VOTES as usize).contains(&votes.len()) && votes.iter().all(|votes| *votes == 1)
     }
 
     fn are_all_hosts_up(&self) -> bool {
@@ -354,12 +407,12 @@ mod tests {
             access: Mutex::default(),
             leftovers: Arc::new(Mutex::new(Leftovers { service: None, folder: None })),
         };
-        assert!(host.are_all_hosts_up() && !host.has_raised_votes());
+        assert!(host.are_all_hosts_up() && host.can_raise_votes());
 
         host.raise_votes();
         locked(&host.world).advance_to(host.clock.now().civil + Duration::from_secs(60));
 
-        assert!(host.has_raised_votes());
+        assert!(!host.can_raise_votes());
         let world = locked(&host.world);
         let totals: Vec<_> =
             world.hosts().map(|member| world.view(&member.name).map(|view| view.total)).collect();
