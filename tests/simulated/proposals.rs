@@ -248,10 +248,7 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
 
     let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
     let surprises = home.surprises(start, BEGINS + 10 * 60);
-
-    // The only warning announces the end of that request. The last entry describes the home.
-    let [warning, _] = &surprises[..] else { panic!("{surprises:#?}") };
-    assert!(warning.starts_with("Wed 20:3") && warning.contains("[goes_off]"), "{warning}");
+    assert!(surprises.is_empty(), "{surprises:#?}");
 }
 
 #[test]
