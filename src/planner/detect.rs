@@ -74,8 +74,6 @@ use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::{booking, idle, signal, upkeep};
 
-/// A drained host that has not begun to stop after this time has ignored its power-off request.
-const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
 /// How often the progress of a running migration is read.
 const PROGRESS_READ_INTERVAL: Duration = Duration::from_secs(5);
 /// PVE shows the last report of a host for this long if no newer one comes.
@@ -205,7 +203,7 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 questions.extend(hook_script_question(pending));
             }
             Request::PowerOff { host } => {
-                if seen.at.civil >= sent.requested_at + STOP_BEGINS_WITHIN {
+                if seen.at.civil >= outcome::stop_begins_by(sent, seen, host) {
                     questions.insert(Question::Readiness(host.clone()));
                 }
             }

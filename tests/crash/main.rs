@@ -50,17 +50,13 @@ const STORIES: [&str; 9] = [
     "votes-a-turn-on-a-stock-cluster",
 ];
 
-/// The events of these stories aim at the 15 s in which a smart plug is off, or at the first minute
-/// of a backup, or they expect a power-off to the minute. An earlier stop moves those times, so after
-/// a stop only the safety rules apply, and not the expectations.
-const TIMED_TO_THE_SECOND: [&str; 7] = [
-    "a-backup-fails-while-the-host-of-its-storage-boots",
-    "a-backup-skips-a-host-that-is-still-booting",
+/// The events of these stories aim at the 15 s in which a smart plug is off. An earlier stop moves
+/// that time, so after a stop only the safety rules apply, and not the expectations.
+const TIMED_TO_THE_SECOND: [&str; 4] = [
     "machine-plug-comes-back-by-its-own-timer",
     "machine-plug-comes-back-despite-a-freeze",
     "machine-plug-that-comes-back-late-is-no-power-button",
     "machine-plug-that-is-unavailable-is-named",
-    "the-disks-of-a-migrated-guest-are-no-traffic-of-its-host",
 ];
 
 fn main() {

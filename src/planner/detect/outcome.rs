@@ -21,8 +21,7 @@ use spot_model::{
 };
 
 pub(super) use self::overtaken::TaskHost;
-use super::whole_seconds;
-use super::{STOP_BEGINS_WITHIN, search_for_task};
+use super::{search_for_task, whole_seconds};
 use crate::facts::GuestPhase;
 use crate::facts::guests::state_storage;
 use crate::facts::input::guest_phase::was_hibernated;
@@ -31,6 +30,11 @@ use crate::ledger::Ledger;
 /// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
 /// begun.
 const LOOK_UP_AFTER: Duration = Duration::from_secs(35);
+/// A drained host that has not begun to stop after this time has ignored its power-off request.
+const STOP_BEGINS_WITHIN: Duration = Duration::from_mins(10);
+/// A node whose API still answers this long after a power-off request without a response has not
+/// received it. Without guests, a node stops its API within seconds.
+const API_STOPS_WITHIN: Duration = Duration::from_mins(2);
 /// How long the effect of a successful task may take: the HA manager works in rounds of 10 s and
 /// starts the real migration only then.
 const EFFECT_WITHIN: Duration = Duration::from_secs(600);
@@ -93,6 +97,14 @@ pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
     }
 }
 
+/// From when a power-off request counts as not carried out if `host` still answers. A machine may
+/// go on answering while it shuts down.
+pub(super) fn stop_begins_by(sent: &InFlight, seen: &Observation, host: &HostName) -> Timestamp {
+    let is_accepted = matches!(sent.result, Some(RequestResult::Accepted { .. }));
+    let may_take_long = is_accepted || seen.is_machine(host);
+    sent.requested_at + if may_take_long { STOP_BEGINS_WITHIN } else { API_STOPS_WITHIN }
+}
+
 fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Outcome> {
     let PendingRequest { sent, ledger, seen } = pending;
     let record = ledger.host(host);
@@ -116,13 +128,13 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
             && task.started >= sent.requested_at - CLOCK_SKEW
             && (task.running() || is_recent)
     });
-    if seen.at.civil < sent.requested_at + STOP_BEGINS_WITHIN || is_shutting_down {
+    let begins_by = stop_begins_by(sent, seen, host);
+    if seen.at.civil < begins_by || is_shutting_down {
         return None;
     }
 
-    // After ten minutes its API still answers and no stop is visible: the request was not carried
-    // out.
-    let (asked, readiness) = seen.readiness(host, Some(sent.requested_at + STOP_BEGINS_WITHIN))?;
+    // Its API still answers and no stop is visible: the request was not carried out.
+    let (asked, readiness) = seen.readiness(host, Some(begins_by))?;
     // After a power cut, a node tells of its boot before PVE's report and the ledger do.
     let has_booted_since = !seen.is_machine(host)
         && readiness.uptime_seconds < whole_seconds(asked, sent.requested_at);

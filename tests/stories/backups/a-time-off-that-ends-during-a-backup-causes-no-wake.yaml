@@ -15,6 +15,6 @@ events:
   - { at: "Mon 19:10", down: host2, for: 8h, yes: true }
 ends: Wed 04:00
 expect:
-  - { from: "Mon 19:40", until: "Wed 02:30", off: [host2] }
+  - { from: "Mon 19:20", until: "Wed 02:30", off: [host2] }
   - { warned: [backup_held_off], of: [host2] }
   - { from: "Wed 03:00", until: "Wed 03:30", backed_up: [201] }

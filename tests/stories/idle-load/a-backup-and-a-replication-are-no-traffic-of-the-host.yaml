@@ -18,4 +18,4 @@ events:
 ends: Tue 01:00
 expect:
   - { from: "Mon 23:06", stopped: [201] }
-  - { from: "Mon 23:20", off: [host2] }
+  - { from: "Mon 23:10", off: [host2] }

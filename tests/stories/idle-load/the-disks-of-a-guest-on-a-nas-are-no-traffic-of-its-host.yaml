@@ -17,4 +17,4 @@ events:
   - { at: "Mon 22:00", load: { host: host2, network: 900 kB/s } }
 ends: Tue 01:00
 expect:
-  - { from: "Mon 23:20", off: [host2] }
+  - { from: "Mon 23:10", off: [host2] }

@@ -14,4 +14,4 @@ policy:
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 18:00
 ends: Mon 23:30
-expect: [{ from: "Mon 23:15", off: [host2, host3] }]
+expect: [{ from: "Mon 23:07", off: [host2, host3] }]

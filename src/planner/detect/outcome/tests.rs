@@ -1,6 +1,8 @@
 //! Outcomes that a story cannot arrange, or cannot tell apart.
 
-use spot_model::{GuestKind, LiveGuest, Moment, ObservedHost, StampedAnswer, TaskStarter};
+use spot_model::{
+    GuestKind, LiveGuest, Moment, ObservedHost, Readiness, StampedAnswer, TaskStarter,
+};
 
 use super::*;
 use crate::ledger::HostRecord;
@@ -139,4 +141,35 @@ fn the_cause_from_the_log_replaces_a_failed_command() {
     let outcome = outcome_of_migration(seen, command);
     let Some(Outcome::Failed { sentence }) = outcome else { panic!("{outcome:?}") };
     assert!(sentence.contains(cause) && !sentence.contains("pvecm"), "{sentence}");
+}
+
+#[test]
+fn a_power_off_without_a_response_is_given_up_if_the_host_answers_two_minutes_later() {
+    let host = HostName::from("host3");
+    let mut ledger = Ledger::default();
+    ledger.hosts.insert(host.clone(), HostRecord { member: true, ..HostRecord::default() });
+    let accepted = Some(RequestResult::Accepted { task: None });
+
+    for (result, now, expected) in
+        [(None, 110, None), (None, 120, Some(Outcome::NeverBegan)), (accepted, 120, None)]
+    {
+        let guest = ObservedGuest::plain(GuestKind::Ct, "host1".into(), RunState::Running);
+        let mut seen = observation(now, guest);
+        let answer = Ok(Answer::Readiness(Readiness {
+            api: true,
+            quorate: true,
+            uptime_seconds: 3_600,
+            storages_missing: Vec::new(),
+            startall_done: Some(true),
+            processor: None,
+            memory: None,
+        }));
+        seen.answers
+            .insert(Question::Readiness(host.clone()), StampedAnswer { asked: seen.at, answer });
+
+        let request = Request::PowerOff { host: host.clone() };
+        let sent = InFlight { request, requested_at: at(0), result };
+        let pending = PendingRequest { sent: &sent, ledger: &ledger, seen: &seen };
+        assert_eq!(outcome(pending), expected, "{sent:?} after {now} s");
+    }
 }
