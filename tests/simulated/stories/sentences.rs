@@ -12,6 +12,11 @@ struct Case {
 
 const CASES: &[Case] = &[
     Case {
+        story: "a-needed-container-that-prefers-another-host-is-not-told-to-restart",
+        says: &["is needed by guest 130"],
+        never_says: &["restart"],
+    },
+    Case {
         story: "an-unknown-server-under-a-vm-is-brought-back",
         says: &[
             "guest 210 and guest 211. One of them may be",

@@ -96,7 +96,8 @@ pub fn transfer_bytes(
 
 /// The request that takes a guest to `target`, if it may go there now.
 pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult<Request> {
-    let (how, local_disks) = migratable(ctx, guest)?;
+    let (how, local_disks) = migratable(ctx, guest)
+        .map_err(|obstacle| need_of_container(ctx, guest).unwrap_or(obstacle))?;
     may_go(ctx, guest, how, target)?;
 
     if how == Migration::Restart {
@@ -107,6 +108,19 @@ pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Pl
     }
 
     Ok(migration(ctx, guest, target, how, local_disks))
+}
+
+/// What depends on a running container. That is named before its obstacles, because no rule would
+/// let it be restarted for a move.
+fn need_of_container(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocker> {
+    if guest.kind != GuestKind::Ct || guest.phase.is_stopped() {
+        return None;
+    }
+
+    let ctx = &ctx.cached_only();
+    is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))
+        .err()
+        .filter(|blocker| matches!(blocker, Blocker::Intrinsic(_)))
 }
 
 /// The HA manager restarts a container that it moves with another guest, so nothing may need it.

@@ -243,18 +243,30 @@ fn keep_needed_guests(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacuation<
         .collect();
 
     let mut kept = false;
+    let goes_first = |dependent: Dependent<'_>| stops_first(ctx, dependent, &may_stop_here);
     for (guest, departure) in evacuations {
         if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
-            && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &|dependent| {
-                stops_first(ctx, dependent, &may_stop_here)
-            })
+            && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &goes_first)
         {
             let undecided = ctx.needs.undecided_sleeps.contains(&guest.host);
             *departure = Err(if undecided { Blocker::AwaitingData } else { blocker });
             kept = true;
+        } else if is_stuck_container(*guest, departure)
+            && let Err(need @ Blocker::Lasting(_)) =
+                is_unneeded(&ctx.cached_only(), *guest, Interruption::Drain, &goes_first)
+        {
+            // Without its obstacle it would still stay, because even a move interrupts it.
+            *departure = Err(need);
         }
     }
     kept
+}
+
+/// Whether a running container keeps its host on, and its remedy would be a restart or a shutdown.
+fn is_stuck_container(guest: Guest<'_>, departure: &PlanResult<Departure>) -> bool {
+    let stays =
+        matches!(departure, Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays);
+    stays && guest.kind == GuestKind::Ct && guest.phase.is_running() && !guest.pinned()
 }
 
 /// Whether a guest or a host stops before the guest that it depends on.

@@ -4,7 +4,7 @@
 //! a reason to be on, and no drain reports its obstacle. The same goes for a host that the pool
 //! keeps on for a VM that cannot leave until the other hosts are updated.
 
-use spot_model::HostName;
+use spot_model::{GuestKind, HostName};
 
 use crate::facts::hosts::wake_card;
 use crate::facts::priority::pause::kept_off;
@@ -15,6 +15,7 @@ use crate::plan::constraints::target::has_machine_version;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::{block_for_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
+use crate::plan::placement::staying::{lasting_need, only_always_on};
 use crate::reasons::ReasonSource;
 use crate::reasons::votes::votes_of;
 
@@ -57,7 +58,12 @@ fn others_could_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     match lasting_obstacle(ctx, host)? {
         LastingObstacle::UnreliableWake => wake_card::obstacle(ctx, host),
-        LastingObstacle::StuckGuest(guest) => Some(why_it_stays(ctx, guest)),
+        LastingObstacle::StuckGuest(guest) => {
+            // No rule would let a needed container move.
+            let is_needed_container =
+                guest.kind == GuestKind::Ct && lasting_need(ctx, guest, &only_always_on).is_some();
+            (!is_needed_container).then(|| why_it_stays(ctx, guest))
+        }
         LastingObstacle::StayTag | LastingObstacle::NeededGuest => None,
     }
 }
