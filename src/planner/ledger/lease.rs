@@ -98,6 +98,11 @@ impl Lease {
         self.by.rsplit_once(JOB_MARK).map(|(user, _)| user)
     }
 
+    /// Whether its holder has said when it ends, or has booked it.
+    pub fn has_named_end(&self) -> bool {
+        self.origin == LeaseOrigin::Requested || self.tag.booked_from.is_some()
+    }
+
     /// Whether this lease also starts the guests that are stopped on its host. Guests on other
     /// hosts migrate there only if the host stays on for long enough.
     pub fn brings_guests(&self) -> bool {

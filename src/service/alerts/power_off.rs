@@ -173,13 +173,14 @@ impl<'s> Announcement<'s> {
             .filter(|guest| stops_with(guest, self.host) && !has_other_host(guest, self.status))
     }
 
-    /// Whether a person's request or start is ending. A use that has outlasted it only delays that
-    /// end.
-    fn is_end_of_request(&self) -> bool {
+    /// Whether a person's request or start is ending at a time that they have not named. That is
+    /// also so once a use has outlasted it.
+    fn is_unnamed_end_of_request(&self) -> bool {
         use ReasonCode::{AtWork, ByHand, GuestByHand, Knock, LeaseAwake};
         let sleep = self.status.coming_sleeps.get(&self.host.name);
         match self.reason.code {
-            LeaseAwake | Knock | ByHand | GuestByHand => true,
+            LeaseAwake => sleep.is_some_and(|sleep| sleep.ends_open_lease),
+            Knock | ByHand | GuestByHand => true,
             AtWork => sleep.is_some_and(|sleep| sleep.awaits_requested_guest),
             _ => false,
         }
@@ -243,7 +244,7 @@ impl<'s> Announcement<'s> {
         // A person who pressed the power button was never told when the host goes off.
         let is_unexpected = self.reason.code == ReasonCode::ByHand && !waits_long;
         // Whoever asked for the host may only have paused, which looks like an idle guest.
-        let may_be_pause = self.is_end_of_request()
+        let may_be_pause = self.is_unnamed_end_of_request()
             && !waits_long
             && !matches!(self.prospect(), Prospect::GuestStays(_));
 

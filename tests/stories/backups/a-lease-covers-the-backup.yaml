@@ -19,4 +19,3 @@ expect:
   - { from: "Mon 18:10", until: "Tue 03:30", at_most: { notices: 0 }, backed_up: [201] }
   - { from: "Tue 03:30", until: "Tue 08:00", warned: [backup_missed], of: [host2] }
   - { from: "Tue 08:00", at_most: { notices: 0 }, not_over: [host2] }
-  - { warned: [goes_off], of: [host2] }

@@ -21,4 +21,3 @@ events: [{ at: "Tue 09:00", up: host2, for: 1h }]
 ends: Tue 09:45
 expect:
   - { from: "Tue 09:00", backed_up: [200] }
-  - { warned: [goes_off], of: [host2] }

@@ -18,4 +18,3 @@ ends: Tue 16:20
 expect:
   - { at: "Tue 15:28", running: [140] }
   - { at: "Tue 16:15", off: [host3] }
-  - { warned: [goes_off], of: [host3] }

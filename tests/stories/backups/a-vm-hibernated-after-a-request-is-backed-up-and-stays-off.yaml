@@ -22,4 +22,3 @@ ends: Tue 09:00
 expect:
   - { from: "Tue 02:00", until: "Tue 03:00", backed_up: [130] }
   - { from: "Tue 03:00", saved: [130] }
-  - { warned: [goes_off], of: [host2] }

@@ -15,4 +15,4 @@ expect:
   - { from: "Thu 01:00", until: "Thu 03:00", backed_up: [100] }
   - { from: "Fri 01:00", until: "Fri 03:00", backed_up: [100] }
   - { from: "Fri 03:30", off: [host1] }
-  - { warned: [storage_lost, goes_off] }
+  - { warned: [storage_lost] }

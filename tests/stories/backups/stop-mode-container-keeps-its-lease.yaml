@@ -24,4 +24,3 @@ expect:
   - { from: "Mon 12:52", until: "Mon 14:59", running: { 130: host2 } }
   - { from: "Mon 11:00", until: "Mon 14:15", at_most: { notices: 0, starts: 0 } }
   - { at: "Mon 15:45", off: [host2] }
-  - { warned: [goes_off], of: [host2] }

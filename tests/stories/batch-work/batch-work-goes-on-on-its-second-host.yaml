@@ -21,4 +21,3 @@ expect:
   - { at: "Mon 11:00", running: { 150: host3 } }
   - { at: "Mon 13:00", running: { 150: host2 } }
   - { at: "Tue 12:00", running: { 150: host2 } }
-  - { warned: [goes_off], of: [host3] }

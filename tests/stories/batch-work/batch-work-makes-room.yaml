@@ -27,4 +27,3 @@ expect:
   - { from: "Mon 10:10", until: "Mon 12:59", running: { 160: host3 }, stopped: [150] }
   - { from: "Mon 13:30", until: "Mon 15:50", running: { 150: host3 }, stopped: [160] }
   - { from: "Mon 17:15", off: [host3], stopped: [150, 160] }
-  - { warned: [goes_off], of: [host3] }

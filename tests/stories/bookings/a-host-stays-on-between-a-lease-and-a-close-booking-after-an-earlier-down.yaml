@@ -24,4 +24,3 @@ ends: Tue 12:30
 expect:
   - { from: "Tue 09:55", until: "Tue 11:59", running: { 130: host2 } }
   - { at: "Tue 12:15", off: [host2] }
-  - { warned: [goes_off], of: [host2] }

@@ -27,4 +27,3 @@ expect:
   - { from: "Mon 11:45", until: "Mon 12:55", running: { 130: host2 } }
   - { from: "Mon 13:25", until: "Mon 14:35", off: [host2] }
   - { at: "Mon 14:48", running: { 130: host2 } }
-  - { warned: [goes_off], of: [host2] }

@@ -20,4 +20,3 @@ expect:
   - { at: "Mon 23:30", off: [host2] }
   - { at: "Tue 00:30", running: [420] }
   - { at: "Tue 01:30", off: [host2] }
-  - { warned: [goes_off], of: [host2] }

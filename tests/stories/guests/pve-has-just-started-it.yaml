@@ -21,4 +21,3 @@ ends: Mon 11:15
 expect:
   - { at: "Mon 11:10", running: { 150: host3 } }
   - { from: "Mon 10:30", until: "Mon 11:15", at_most: { starts: 0 } }
-  - { warned: [goes_off], of: [host3] }

@@ -30,4 +30,3 @@ events:
 ends: Tue 05:00
 expect:
   - { at: "Tue 04:30", on: [host2], off: [host3] }
-  - { warned: [goes_off], of: [host3] }

@@ -33,4 +33,3 @@ expect:
   - { from: "Mon 18:03", until: "Mon 19:00", hooks: [uncordon] }
   - { from: "Mon 19:00", hooks: [drain-node] }
   - { at: "Mon 19:10", off: [host2] }
-  - { warned: [goes_off], of: [host2] }

@@ -1,4 +1,4 @@
-# A film stops 35 minutes before the end of its request. That may be a pause, so the power-off is announced by one warning.
+# A film stops 35 minutes before the end of a request that named none. That may be a pause, so the power-off is announced by one warning.
 home: stock
 hosts:
   - { name: host1, votes: 3 }
@@ -9,7 +9,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, lease: 2h, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests:
     - { match: { any: true }, otherwise: shutdown, in_use: wait }
@@ -17,7 +17,7 @@ policy:
     - { name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }
 begins: Mon 07:50
 events:
-  - { at: "Mon 08:00", up: 130, for: 2h }
+  - { at: "Mon 08:00", up: 130 }
   - { at: "Mon 08:10", load: { guest: 130, cpu: 25%, network: 2 MB/s } }
   - { at: "Mon 09:25", load: { guest: 130, cpu: 1%, network: 0 kB/s } }
 ends: Mon 10:15

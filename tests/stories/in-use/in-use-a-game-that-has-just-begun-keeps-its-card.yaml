@@ -25,4 +25,3 @@ expect:
   - { from: "Sat 15:10", until: "Sat 16:29", running: [160], stopped: [200] }
   - { from: "Sat 16:38", running: [200], stopped: [160] }
   - { warned: [guest_waits], of: [200] }
-  - { warned: [goes_off], of: [host3] }

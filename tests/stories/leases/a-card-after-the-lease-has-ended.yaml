@@ -26,4 +26,3 @@ expect:
   - { from: "Sat 16:10", until: "Sat 16:39", running: [200], stopped: [160] }
   - { from: "Sat 17:40", until: "Sat 18:30", off: [host3] }
   - { from: "Sat 14:00", until: "Sat 18:30", at_most: { shutdowns: 1, starts: 1 }, of: [160] }
-  - { warned: [goes_off], of: [host3] }

@@ -21,4 +21,3 @@ expect:
   - { at: "Mon 20:00", running: { 130: host3 } }
   - { from: "Mon 21:15", until: "Tue 07:45", off: [host2, host3] }
   - { from: "Tue 08:30", running: { 130: host2 }, off: [host3] }
-  - { warned: [goes_off], of: [host3] }

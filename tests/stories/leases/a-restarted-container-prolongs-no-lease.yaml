@@ -20,4 +20,3 @@ ends: Tue 02:00
 expect:
   - { at: "Mon 20:50", running: [131] }
   - { from: "Mon 21:45", off: [host3] }
-  - { warned: [goes_off], of: [host3] }

@@ -13,4 +13,4 @@ events:
   - { at: "Mon 10:35", service_down: 15m }
   - { at: "Mon 11:00", undo: host1 }
 ends: Mon 12:40
-expect: [{ from: "Mon 10:30", until: "Mon 12:15", on: [host1] }, { at: "Mon 12:35", off: [host1] }, { warned: [goes_off], of: [host1] }]
+expect: [{ from: "Mon 10:30", until: "Mon 12:15", on: [host1] }, { at: "Mon 12:35", off: [host1] }]

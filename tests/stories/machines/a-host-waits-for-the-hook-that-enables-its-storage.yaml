@@ -28,4 +28,3 @@ expect:
   - { from: "Mon 23:00", until: "Tue 08:55", off: [filer, host3] }
   - { at: "Tue 09:05", on: [filer], off: [host3] }
   - { from: "Tue 09:15", on: [filer, host3], running: [110] }
-  - { warned: [goes_off], of: [host3] }

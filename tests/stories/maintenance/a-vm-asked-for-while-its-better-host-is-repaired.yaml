@@ -22,4 +22,3 @@ events:
 ends: Tue 03:00
 expect:
   - { from: "Mon 18:45", until: "Tue 00:58", running: { 160: host2 } }
-  - { warned: [goes_off], of: [host2] }

@@ -22,4 +22,3 @@ expect:
   - { at: "Mon 21:15", off: [host2] }
   - { from: "Mon 22:05", until: "Mon 22:59", running: [170] }
   - { from: "Mon 23:15", stopped: [170], off: [host2] }
-  - { warned: [goes_off], of: [host2] }

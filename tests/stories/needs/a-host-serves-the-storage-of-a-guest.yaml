@@ -21,4 +21,3 @@ expect:
   - { from: "Sat 09:00", until: "Sat 14:59", off: [host3] }
   - { from: "Sat 15:12", until: "Sat 16:59", running: [140], on: [host2, host3] }
   - { from: "Sat 17:20", until: "Sat 19:00", off: [host2, host3] }
-  - { warned: [goes_off], of: [host2] }

@@ -1,4 +1,4 @@
-# The owner runs `spot up host1 --for 2h` for a standalone host, whose guests are idle all evening. They will be shut
+# The owner runs `spot up host1` without an end for a standalone host, whose guests are idle all evening. They will be shut
 # down, so he is warned once.
 home: single
 guests:
@@ -12,7 +12,7 @@ policy:
     - { match: { any: true }, prefer: [host1], otherwise: shutdown }
 begins: Mon 10:00
 events:
-  - { at: "Mon 19:00", up: host1, for: 2h }
+  - { at: "Mon 17:00", up: host1 }
 ends: Mon 22:00
 expect:
   - { at: "Mon 21:14", off: [host1] }

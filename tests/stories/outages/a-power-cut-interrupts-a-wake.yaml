@@ -24,4 +24,3 @@ expect:
   - { at: "Mon 18:40", off: [host2] }
   - { until: "Mon 17:25", at_most: { notices: 0 } }
   - { at_most: { notices: 1 } }
-  - { warned: [goes_off], of: [host2] }

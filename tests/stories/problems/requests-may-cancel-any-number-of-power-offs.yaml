@@ -21,4 +21,3 @@ ends: Sat 19:30
 expect:
   - { at: "Sat 18:30", running: [310] }
   - { at: "Sat 19:15", off: [host3] }
-  - { warned: [goes_off], of: [host3] }

@@ -29,4 +29,3 @@ expect:
   - { from: "Mon 14:45", until: "Mon 17:59", off: [host3] }
   - { from: "Mon 18:10", until: "Mon 19:59", on: [host3] }
   - { from: "Mon 20:45", off: [host3] }
-  - { warned: [goes_off], of: [host3] }

@@ -20,4 +20,3 @@ expect:
   - { at: "Tue 00:55", off: [host1] }
   - { from: "Tue 01:05", until: "Tue 01:59", running: [100, 101] }
   - { at: "Tue 02:20", off: [host1] }
-  - { warned: [goes_off], of: [host1] }

@@ -27,4 +27,3 @@ expect:
   - { warned: [goes_off], of: [host2] }
   - { at: "Mon 20:05", running: [110, 210, 220] }
   - { at: "Mon 20:30", off: [host2, host3] }
-  - { warned: [goes_off], of: [host3] }

@@ -20,4 +20,3 @@ events:
 ends: Mon 22:00
 expect:
   - { from: "Mon 20:55", until: "Mon 22:00", at_most: { starts: 0 } }
-  - { warned: [goes_off], of: [host2] }

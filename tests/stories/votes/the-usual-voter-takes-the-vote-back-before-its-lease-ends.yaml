@@ -19,4 +19,3 @@ expect:
   - { at: "Mon 19:00", on: [host3], off: [host2] }
   - { from: "Mon 19:30", on: [host2] }
   - { from: "Mon 22:15", off: [host3] }
-  - { warned: [goes_off], of: [host2] }

@@ -22,4 +22,3 @@ ends: Mon 15:15
 expect:
   - { at: "Mon 14:55", off: [host2] }
   - { at: "Mon 15:03", running: [201] }
-  - { warned: [goes_off], of: [host2] }

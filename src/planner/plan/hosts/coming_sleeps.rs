@@ -15,7 +15,7 @@ use crate::facts::hosts::sender;
 use crate::facts::usage::activity::{awaits_first_measurement, use_state};
 use crate::facts::usage::load::SPIKES_DELAY_AT_MOST;
 use crate::facts::usage::waits;
-use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult};
+use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult, leases};
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::tasks::has_only_brief_tasks;
@@ -54,6 +54,8 @@ pub struct ComingSleep {
     pub awaited_guests: Vec<Vmid>,
     /// One of them runs because a person has requested or started it.
     pub awaits_requested_guest: bool,
+    /// A lease ends then whose holder has not named that end, and may not expect it.
+    pub ends_open_lease: bool,
     /// A guest for which it would wait has only just started, and may be in use already.
     pub awaits_measurement: bool,
     /// When the host really goes off. The service fills this in.
@@ -81,6 +83,7 @@ impl ComingSleep {
             may_get_vote: false,
             awaited_guests: Vec::new(),
             awaits_requested_guest: false,
+            ends_open_lease: false,
             awaits_measurement: false,
             forecast: None,
             next_read,
@@ -137,6 +140,8 @@ pub(in crate::plan) fn report(
             let record = ctx.ledger.guest(*vmid);
             record.is_only_requested() || record.started_manually
         });
+        let ends_open_lease = leases::unsuspended(ctx, host)
+            .any(|lease| leases::end(ctx, lease) == Some(end) && !lease.has_named_end());
         let awaits_measurement = !is_next_sleep_overridden(ctx, host)
             && ctx.running_on(host).any(|guest| {
                 waits::delays_sleep(ctx, guest) && awaits_first_measurement(ctx, guest)
@@ -147,6 +152,7 @@ pub(in crate::plan) fn report(
                 may_get_vote,
                 awaited_guests,
                 awaits_requested_guest,
+                ends_open_lease,
                 awaits_measurement,
                 ..sleep
             },

@@ -27,7 +27,7 @@ const UNKNOWN: UsualLength = UsualLength::Open("As usual");
 
 struct Choice {
     label: String,
-    /// The value of the field `hours`; empty for the usual length.
+    /// The value of the field `hours`; empty for a usual length that is none of [`HOURS`].
     hours: String,
 }
 
@@ -35,12 +35,12 @@ pub(super) fn links(ctx: &PageContext<'_>, action: &Action, given: &ActionForm) 
     let mut choices = BTreeMap::from(HOURS.map(|(hours, label)| {
         (Duration::from_hours(hours), Choice { label: label.to_owned(), hours: hours.to_string() })
     }));
-    // The usual length takes the place of an equal choice, and one without a time comes first.
+    // The usual length is one more choice, and comes first if it has no time.
     let (usual, label) = match usual_length(ctx, action) {
         UsualLength::Fixed(length) => (length, exactly(length)),
         UsualLength::Open(label) => (Duration::ZERO, label.to_owned()),
     };
-    choices.insert(usual, Choice { label, hours: String::new() });
+    choices.entry(usual).or_insert(Choice { label, hours: String::new() });
 
     let chosen = given.until.is_empty().then(|| given.seconds().map_or(usual, Duration::from_secs));
     let from = match given.from.as_str() {
