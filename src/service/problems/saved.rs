@@ -45,6 +45,7 @@ struct ProblemRevision {
     key: ProblemKey,
     severity: Severity,
     raised: Option<Timestamp>,
+    is_open: bool,
     accepted: bool,
     day_last_found: i64,
     paused_since: Option<Timestamp>,
@@ -67,14 +68,16 @@ impl Revision {
         counts: &Counts,
         sleeps: &SleepRecords,
     ) -> Revision {
-        let problems = tracked.map(|Tracked { problem, last_found, delay, .. }| ProblemRevision {
-            key: problem.key(),
-            severity: problem.severity,
-            raised: problem.raised,
-            accepted: problem.accepted,
-            day_last_found: last_found.as_second() / 86_400,
-            paused_since: delay.paused_since,
-        });
+        let problems =
+            tracked.map(|tracked @ Tracked { problem, last_found, delay, .. }| ProblemRevision {
+                key: problem.key(),
+                severity: problem.severity,
+                raised: problem.raised,
+                is_open: tracked.is_open(),
+                accepted: problem.accepted,
+                day_last_found: last_found.as_second() / 86_400,
+                paused_since: delay.paused_since,
+            });
         Revision(problems.collect(), counts.clone(), sleeps.revision())
     }
 

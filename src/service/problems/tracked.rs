@@ -28,12 +28,13 @@ pub(super) struct Tracked {
     pub delay: Delay,
     #[serde(default, rename = "told")]
     pub reported_causes: ReportedCauses,
-    #[serde(skip)]
+    #[serde(default)]
     pub reading: Reading,
 }
 
 /// What the detectors have said of a problem in this turn.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(super) enum Reading {
     Found,
     /// It was not found, but nothing shows that it is over. That changes nothing.
@@ -45,7 +46,8 @@ pub(super) enum Reading {
     },
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(super) enum Ending {
     /// What had failed was seen to work again.
     Solved,

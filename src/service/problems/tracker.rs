@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, UNDONE_WITHIN};
 use spot_planner::ledger::QUICK_RESTART;
-use spot_planner::status::{Problem, ProblemKey, Severity, Status};
+use spot_planner::status::{Phase, Problem, ProblemKey, Severity, Status};
 
 use super::circumstances::Circumstances;
 use super::tracked::{Ending, Reading, Tracked};
@@ -47,9 +47,19 @@ impl Tracker {
     /// Goes on from a service that was last `alive` then. After a longer absence, delays begin anew.
     pub fn resumed(mut saved: Vec<Tracked>, alive: Option<Timestamp>, now: Timestamp) -> Tracker {
         let is_quick_restart = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
-        saved.retain(|tracked| is_quick_restart || tracked.is_open());
+        saved.retain(|tracked| is_quick_restart || tracked.problem.raised.is_some());
 
-        let pending = saved.iter_mut().filter(|tracked| !tracked.is_open());
+        for Tracked { problem, reading, .. } in &mut saved {
+            *reading = match *reading {
+                // It stays ended, and for long enough that the channels send its all-clear.
+                Reading::Ended { how, .. } if problem.raised.is_some() => {
+                    Reading::Ended { at: now, how }
+                }
+                Reading::Ended { .. } | Reading::Found | Reading::Unknown => Reading::Unknown,
+            };
+        }
+
+        let pending = saved.iter_mut().filter(|tracked| tracked.phase() == Phase::Pending);
         for Tracked { delay, last_found, .. } in pending {
             // A problem that was overdue had been explained by a warning. The first turns may not
             // find that warning yet, so it counts as explained now.

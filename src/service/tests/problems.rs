@@ -80,3 +80,27 @@ async fn the_host_of_the_service_is_starting_until_it_has_joined_the_cluster() {
         assert!(!block.remedy.contains("switch"), "{block:?}");
     }
 }
+
+#[tokio::test]
+async fn a_problem_that_was_solved_just_before_a_crash_stays_solved() {
+    let mut home = Fixture::started(Mode::Act).await;
+    let is_deaf = |problem: &Problem| problem.code == BlockCode::KnockDeaf;
+    home.service.listen_error().send_replace(Some("port 9 is in use".into()));
+    for seconds in [0, 600] {
+        home.later(seconds).await;
+    }
+    home.service.listen_error().send_replace(None);
+    home.later(30).await;
+
+    // This is what the next service lists until its first complete observation.
+    assert!(!crate::problems::remembered(home.service.store().journal()).iter().any(is_deaf));
+
+    let (backend, store) = home.service.into_parts();
+    backend.pass(300);
+    home.service = Service::new(backend, store.reopened().unwrap(), settings(Mode::Act));
+    home.policy(POLICY, "abc").await;
+
+    // The channels still have to send its all-clear.
+    let status = home.service.published().borrow().status.clone();
+    assert!(!status.problems.iter().any(is_deaf) && status.solved.iter().any(is_deaf));
+}
