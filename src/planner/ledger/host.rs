@@ -5,6 +5,7 @@
 //! of its present boot, and facts that PVE forgets.
 
 mod drains;
+mod pauses;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

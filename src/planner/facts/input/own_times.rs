@@ -8,7 +8,7 @@ use spot_model::{HostName, Tier};
 use spot_policy::Policy;
 use spot_policy::calendar::Opening;
 
-use crate::ledger::{Ledger, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::Ledger;
 
 /// The most windows of one schedule that are listed: one every five minutes for a month.
 const WINDOWS_AT_MOST: usize = 10_000;
@@ -62,18 +62,10 @@ pub fn is_scheduled_within(
     }
 
     let record = ledger.host(host);
-    let timed = record.pauses.iter().filter_map(|pause| Some(pause.since..pause.until?));
-    let booked = record.off_bookings.iter().map(|booking| booking.from..booking.until);
-    let times_off: Vec<_> = timed.chain(booked).collect();
-    // A pause without an end lasts until the next window.
-    let untimed = record.pauses.iter().filter(|pause| pause.until.is_none());
-    let paused_since = untimed.map(|pause| pause.since).chain(record.manual_shutdown()).max();
-
+    let times_off = record.stated_times_off();
     windows(policy, host, times.clone())
+        .filter(|(_, window)| !record.skips_window(window.opens))
         .map(|(_, window)| window.opens..window.closes.unwrap_or(Timestamp::MAX))
-        .filter(|window| {
-            paused_since.is_none_or(|since| since + WINDOW_COUNTS_AS_OPEN < window.start)
-        })
         .flat_map(|window| without(window, &times_off))
         .any(|part| touches(part, &times))
 }

@@ -12,7 +12,7 @@ use super::order::{Rank, Wish, wins};
 use crate::facts::Facts;
 use crate::facts::input::later_backups::first_later_run;
 use crate::facts::input::view::next_windows;
-use crate::ledger::{Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{Pause, PausedBy};
 
 /// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
 /// `when_full` host without windows lasts just as long.
@@ -187,7 +187,7 @@ pub fn window_after<'a>(
     since: Timestamp,
 ) -> Option<(&'a str, Opening)> {
     let record = facts.ledger.host(host);
-    let after = (since + WINDOW_COUNTS_AS_OPEN).max(record.last_booked_off.unwrap_or(since));
+    let after = record.skips_windows_until(since);
     let backups = backups_after(facts, host, after);
     let (policy, first) = facts.policy.next_opening(host, after, &backups)?;
     if record.booked_off_until(first.opens).is_none() {
