@@ -5,7 +5,7 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     (
         "backup_wakes",
-        "A host is woken for a backup only after it was in use, or if another host needs it.",
+        "A host is not woken for a backup if it has not been used since its last one, and no other host needs it.",
         "",
     ),
     // What would save the hours.

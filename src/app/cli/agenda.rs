@@ -612,6 +612,7 @@ policies:
             paused: false,
             open: false,
             upkeep: false,
+            reason: None,
             remaining: Vec::new(),
         };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };

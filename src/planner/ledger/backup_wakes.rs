@@ -13,12 +13,25 @@ pub type JobNeeds = BTreeMap<String, BTreeSet<HostName>>;
 /// The guests of one host that each job covers.
 pub type CoveredGuests = BTreeMap<String, BTreeSet<Vmid>>;
 
+/// Why the last backup of a host by some job is no longer enough.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Outdated {
+    Used,
+    RunFailed,
+    NewGuest,
+    JobChanged,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct BackupWakes {
     needs: BTreeMap<HostName, JobNeeds>,
     /// The jobs that have begun on each host since it was last in use, and get no retry.
     up_to_date: BTreeMap<HostName, BTreeSet<String>>,
+    /// The jobs that have been up to date on each host, and are no longer. This is only shown.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    outdated: BTreeMap<HostName, BTreeMap<String, Outdated>>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     covered: BTreeMap<HostName, CoveredGuests>,
     /// The jobs that write to a storage of each host.
@@ -53,6 +66,10 @@ impl BackupWakes {
 
     pub fn has_any_up_to_date(&self, host: &HostName) -> bool {
         self.up_to_date.contains_key(host)
+    }
+
+    pub fn outdated_on(&self, host: &HostName) -> BTreeMap<String, Outdated> {
+        self.outdated.get(host).cloned().unwrap_or_default()
     }
 
     pub fn covered_on(&self, host: &HostName) -> Option<&CoveredGuests> {
@@ -94,7 +111,7 @@ impl BackupWakes {
         self.covered.retain(|_, jobs| !jobs.is_empty());
         for (job, covered) in guests {
             if before.get(job).is_some_and(|known| !covered.is_subset(known)) {
-                self.outdate_job(job, Some(host));
+                self.outdate_job(job, Some(host), Outdated::NewGuest);
             }
         }
 
@@ -115,12 +132,20 @@ impl BackupWakes {
     pub(super) fn job_began(&mut self, host: &HostName, job: String) {
         // Other hosts are never woken by this record.
         if self.needs.get(host).is_some_and(|jobs| jobs.contains_key(&job)) {
+            self.outdated.retain(|on, jobs| {
+                if on == host {
+                    jobs.remove(&job);
+                }
+                !jobs.is_empty()
+            });
             self.up_to_date.entry(host.clone()).or_default().insert(job);
         }
     }
 
     pub(super) fn outdate_host(&mut self, host: &HostName, wait: Option<Timestamp>) {
-        self.up_to_date.remove(host);
+        for job in self.up_to_date.remove(host).unwrap_or_default() {
+            self.outdated.entry(host.clone()).or_default().insert(job, Outdated::Used);
+        }
         match wait {
             Some(since) => self.waits.insert(host.clone(), since),
             None => self.waits.remove(host),
@@ -128,10 +153,10 @@ impl BackupWakes {
     }
 
     /// Forgets the last run of `job`: on one `host`, or else everywhere.
-    pub(super) fn outdate_job(&mut self, job: &str, host: Option<&HostName>) {
+    pub(super) fn outdate_job(&mut self, job: &str, host: Option<&HostName>, why: Outdated) {
         self.up_to_date.retain(|on, jobs| {
-            if host.is_none_or(|host| host == on) {
-                jobs.remove(job);
+            if host.is_none_or(|host| host == on) && jobs.remove(job) {
+                self.outdated.entry(on.clone()).or_default().insert(job.to_owned(), why);
             }
             !jobs.is_empty()
         });

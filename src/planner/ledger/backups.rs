@@ -20,7 +20,7 @@ use spot_model::{
 
 use super::Ledger;
 use super::backup_results::JobResult;
-use super::backup_wakes::BackupWakes;
+use super::backup_wakes::{BackupWakes, Outdated};
 
 /// How long after its due time a backup may begin and still belong to that run. PVE's scheduler
 /// runs once a minute and staggers jobs with the same start time.
@@ -187,7 +187,7 @@ impl Backups {
         }
 
         if new.is_none_or(|new| new.whose != old.whose || new.storage != old.storage) {
-            self.wakes.outdate_job(&old.id, None);
+            self.wakes.outdate_job(&old.id, None, Outdated::JobChanged);
         }
 
         let Some(due) = old.next_run else { return };
@@ -244,7 +244,7 @@ impl Backups {
                 .get(&job)
                 .is_some_and(|result| result.losses().any(|loss| loss.host == backup.host));
             if !has_failed_before {
-                self.wakes.outdate_job(&job, Some(&backup.host));
+                self.wakes.outdate_job(&job, Some(&backup.host), Outdated::RunFailed);
             }
         }
     }

@@ -32,6 +32,13 @@ impl EndedWakes {
         failed.wake.why_nothing_sent()
     }
 
+    /// When the last wake began, if it was called off after it had sent something.
+    pub fn called_off_since(&self) -> Option<Timestamp> {
+        let EndedWake { wake, .. } = self.0.last()?;
+        let has_sent = wake.failed_rounds < wake.wake_rounds;
+        (wake.stage == OperationStage::Dropped && has_sent).then_some(wake.since)
+    }
+
     /// When each of the failed wakes was given up.
     pub fn failures(&self) -> impl Iterator<Item = Timestamp> {
         self.0

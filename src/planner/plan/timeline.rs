@@ -33,6 +33,7 @@ mod stay;
 mod uncertain;
 mod users;
 mod votes;
+mod wake_cause;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -49,7 +50,7 @@ pub use self::hours::{HostHours, PowerOffTime, WeekPeriod, time_words};
 use self::layers::Layers;
 pub(super) use self::stay::awaited_guests;
 pub use self::stay::{Ending, ForeseenStay, StaySource, Trust, USE_KNOWN_WITHIN};
-pub(crate) use self::uncertain::ASSUMED_BACKUP;
+pub(crate) use self::uncertain::{ASSUMED_BACKUP, KEPT_BY_MIN_ON};
 use self::votes::Course;
 pub use self::votes::Outlook;
 

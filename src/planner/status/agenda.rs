@@ -15,10 +15,9 @@ use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
 use spot_policy::{HostSettings, Policy, Rule, stretches};
 
-use super::week::{HostHours, with_pauses};
+use super::week::{HostHours, backup_wakes, with_pauses};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::facts::input::later_backups::with_later_runs;
-use crate::plan::Timeline;
 use crate::plan::timeline::{ASSUMED_BACKUP, BackupWake};
 use crate::reasons::upkeep::UpkeepWindow;
 
@@ -164,6 +163,9 @@ pub struct WindowView {
     /// No schedule names it: it is for a backup job, a ZFS scrub or the renewal of a certificate.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub upkeep: bool,
+    /// Why a host is woken for this backup, as a clause. Only the web UI uses this.
+    #[serde(skip)]
+    pub reason: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -217,19 +219,19 @@ impl WindowView {
             remaining: Vec::new(),
             open: false,
             upkeep: false,
+            reason: None,
         }
     }
 
-    /// The wakes for backups of a `timeline`, each marked if a pause skips it.
-    pub(super) fn backup_wakes(timeline: &Timeline) -> impl Iterator<Item = WindowView> {
-        timeline.backup_wakes().iter().map(|BackupWake { at, host, title, is_certain, .. }| {
-            WindowView {
-                paused: timeline.pauses(host).iter().any(|pause| pause.contains(at)),
-                open: !is_certain,
-                upkeep: true,
-                ..WindowView::new(host, title.clone(), Opening { opens: *at, closes: None })
-            }
-        })
+    pub(super) fn backup_wake(wake: &BackupWake, is_skipped: bool) -> WindowView {
+        let opening = Opening { opens: wake.at, closes: None };
+        WindowView {
+            paused: is_skipped,
+            open: !wake.is_certain,
+            upkeep: true,
+            reason: wake.reason.clone().filter(|_| !is_skipped),
+            ..WindowView::new(&wake.host, wake.title.clone(), opening)
+        }
     }
 
     /// A lease that begins later.
@@ -328,7 +330,8 @@ impl Agenda {
 
         let listed_until = self.cut_at.unwrap_or(end);
         self.windows.extend(
-            WindowView::backup_wakes(&timeline)
+            backup_wakes(published, &timeline)
+                .into_iter()
                 .filter(|wake| wake.opens < listed_until && self.at <= wake.opens.max(status.at)),
         );
         self.windows.sort_by_key(|window| window.opens);
@@ -571,6 +574,7 @@ policies:
                 remaining: Vec::new(),
                 open: false,
                 upkeep: false,
+                reason: None,
             }
         };
         let end = window("z", 60).opens;

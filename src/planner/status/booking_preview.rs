@@ -182,9 +182,8 @@ impl Preview<'_> {
             }
             None => return None,
         };
-        (from < end).then(|| {
-            format!("{host} was just woken, so it first stays on for its minimum time (`min_on`)")
-        })
+        (from < end)
+            .then(|| format!("{host} was just woken, so it first stays on for a short while"))
     }
 
     fn vote(&self) -> Option<String> {

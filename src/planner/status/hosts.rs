@@ -468,6 +468,7 @@ impl StatusInputs<'_> {
             HostState::Off | HostState::Lost if is_own_host_joining(self.seen, name) => {
                 HostState::Waking(WakeStage::Booting)
             }
+            _ if self.boots_without_wake(name) => HostState::Waking(WakeStage::SendingPackets),
             state => state,
         };
         let out_of_reach = record.is_out_of_reach() && !is_own_host_joining(self.seen, name);
@@ -542,6 +543,19 @@ impl StatusInputs<'_> {
         }
     }
 
+    /// Whether `host` is expected to boot although its wake was called off. A packet cannot be taken
+    /// back. After a failed wake, it is no sign of a boot.
+    fn boots_without_wake(&self, host: &HostName) -> bool {
+        let record = self.ledger.host(host);
+        let settings = self.policy.and_then(|policy| policy.host(host));
+        let Some((since, settings)) = record.ended_wakes.called_off_since().zip(settings) else {
+            return false;
+        };
+        self.plan.state(host) == HostState::Off
+            && self.seen.at.civil < since + settings.boot_within
+            && record.failure(AttemptKind::Wake).is_none()
+    }
+
     /// The name of its PVE node as observed, or else by the policy. A machine has none.
     fn node(&self, host: &HostName) -> Option<String> {
         if self.seen.is_machine(host) {
@@ -554,10 +568,14 @@ impl StatusInputs<'_> {
     }
 
     /// Refines the sentence of a reason to be off: it says if the program of `spot drain` shut the
-    /// host down, and if upkeep or a booking will wake the host in between.
+    /// host down, if the host boots anyway, and if upkeep or a booking will wake it in between.
     fn explain_pause(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
         if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
             reason.sentence = "it shut down for the program of `spot drain`".to_owned();
+        }
+
+        if reason.code == ReasonCode::Nothing && self.boots_without_wake(host) {
+            reason.sentence = "it was woken a moment ago, and is no longer needed".to_owned();
         }
 
         if !reason.keeps_off() {

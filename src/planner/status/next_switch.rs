@@ -9,7 +9,7 @@ use spot_messages::{ReasonCode, StateCode};
 use super::hosts::HostView;
 use super::week::{DAYS, HostHours, Timeline, WeekPeriod, is_paused, time_words};
 use super::{Published, ReasonView, Status, WindowView};
-use crate::ledger::{OnKind, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{OnKind, WINDOW_COUNTS_AS_OPEN, Wants};
 use crate::plan::timeline::SHOWN_LEAD;
 
 /// What happens to a host next if nobody intervenes. In a dry run it is what would happen.
@@ -45,9 +45,10 @@ impl Published {
         }
     }
 
+    /// A backup is no window: a missed one has its own warning.
     fn window_skipped_after_down(&self, host: &HostView) -> Option<Timestamp> {
         let down = host.reasons.iter().find(|reason| reason.code == ReasonCode::LeaseRest)?.since?;
-        let window = WindowView::next(self.policy.as_deref()?, &host.name, down, &self.backups)?;
+        let window = WindowView::next(self.policy.as_deref()?, &host.name, down, &[])?;
         let is_skipped = window.opens <= down + WINDOW_COUNTS_AS_OPEN && is_paused(&window, self);
         is_skipped.then_some(window.opens)
     }
@@ -73,6 +74,7 @@ impl Timeline {
                 continue;
             }
 
+            end_pauses_with_their_windows(host, &hours);
             host.next_switch = next_switch(&host.state, &hours, now, self.end())
                 .filter(|switch| !is_before_end_of_door(host, switch));
             // The plan has the wake for the next window, but the host may be needed before.
@@ -95,6 +97,26 @@ impl ReasonView {
         // Two requests of one person have the same sentence, and so have two windows of a schedule.
         let lasts = self.until.is_none_or(|until| period.until <= until);
         (self.sentence == period.sentence && lasts) || (is_vote && period.kind == OnKind::Vote)
+    }
+}
+
+/// A pause without a named end lasts until the wake for the next window or backup. Screens have only
+/// one time for that: the beginning of the window or backup.
+fn end_pauses_with_their_windows(host: &mut HostView, hours: &HostHours) {
+    for pause in &mut host.reasons {
+        let is_named =
+            host.leases.iter().any(|lease| lease.wants == Wants::Off && lease.until == pause.until);
+        if is_named || !matches!(pause.code, ReasonCode::LeaseRest | ReasonCode::ShutByHand) {
+            continue;
+        }
+
+        let ends_pause = |period: &&WeekPeriod| {
+            matches!(period.kind, OnKind::Schedule | OnKind::Upkeep)
+                && pause.ends_for_boot_before(period.from)
+        };
+        if let Some(window) = hours.periods.iter().find(ends_pause) {
+            pause.until = Some(window.from);
+        }
     }
 }
 
@@ -127,11 +149,12 @@ fn next_switch(
 ) -> Option<NextSwitch> {
     let is_up = matches!(state, StateCode::On | StateCode::Starting);
     let off = hours.power_off_after(now);
-    if off.latest == now {
+    // A host may boot without a reason, and then nobody knows yet when it turns off again.
+    if off.latest == now && *state != StateCode::Starting {
         let Some(wake) = hours.wake_after(now) else {
             return (*state == StateCode::Off).then_some(NextSwitch::StaysOff);
         };
-        let because = hours.cause_of_wake(wake).to_owned();
+        let because = hours.cause_of_wake(wake);
         return Some(NextSwitch::On { at: wake.from, certain: !wake.open, because });
     }
 

@@ -114,6 +114,28 @@ impl HostView {
         }
     }
 
+    /// A sentence for a host whose wake begins before the time at which its next switch has it on.
+    pub fn early_wake(&self) -> Option<String> {
+        let Some(NextSwitch::On { at, .. }) = self.next_switch else { return None };
+        let ahead = self.ahead.as_ref().filter(|ahead| ahead.serves_at == at)?;
+        let minutes = at.duration_since(ahead.wakes_at).as_mins();
+        (minutes > 0).then(|| format!("its wake begins about {minutes} min earlier"))
+    }
+
+    /// The first of its [relevant reasons](HostView::relevant_reasons), unless a request outlasts
+    /// that one and so decides when the host turns off.
+    pub fn deciding_reason(&self) -> Option<&ReasonView> {
+        let first = self.relevant_reasons().next()?;
+        let outlasts_first = |reason: &&ReasonView| {
+            reason.code == ReasonCode::LeaseAwake
+                && first.until.is_some_and(|end| Some(end) < reason.until)
+        };
+        self.relevant_reasons()
+            .filter(outlasts_first)
+            .max_by_key(|later| later.until)
+            .or(Some(first))
+    }
+
     /// Whether the words of [`HostView::effect_of`] have the time of the next switch already.
     pub fn effect_names_next_switch(&self, reason: &ReasonView) -> bool {
         self.switches_at_end_of(reason) && self.effect_of(reason).is_some()

@@ -1,13 +1,17 @@
 //! Where the hours went: for what each host was on in the past seven days, what is planned for the
 //! next seven, and which one change would save most.
 
+mod backups;
 mod cause;
 mod past;
 mod skipped;
 mod use_end;
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+pub(super) use backups::wakes as backup_wakes;
+pub use backups::with_whole_backups;
 pub use cause::{cause_for_block, cause_for_reason, on_cause};
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
@@ -60,6 +64,9 @@ pub struct HostWeek {
     pub planned: Vec<WeekPeriod>,
     /// The sums of `past`, the longest first.
     pub causes: Vec<CauseTotal>,
+    /// Why it is woken for the backup at each of these times. Only the web UI uses this.
+    #[serde(skip)]
+    pub backup_reasons: BTreeMap<Timestamp, String>,
 }
 
 /// A time for which it is unknown whether hosts were on.
@@ -110,7 +117,13 @@ impl Week {
                 let (past, causes) = past_periods_and_totals(times, from, status.at);
                 let hours = timeline.as_ref().map(|timeline| timeline.hours(&host.name));
                 let planned = hours.map(|hours| hours.periods).unwrap_or_default();
-                HostWeek { host: host.name.clone(), past, planned, causes }
+                let backup_reasons = timeline
+                    .iter()
+                    .flat_map(Timeline::backup_wakes)
+                    .filter(|wake| wake.host == host.name)
+                    .filter_map(|wake| Some((wake.at, wake.reason.clone()?)))
+                    .collect();
+                HostWeek { host: host.name.clone(), past, planned, causes, backup_reasons }
             })
             .collect();
 

@@ -135,7 +135,9 @@ impl Published {
             WindowView::next(policy, host, now, &written)
         });
         let backup = self.timeline(week::DAYS).and_then(|timeline| {
-            WindowView::backup_wakes(&timeline).find(|wake| wake.host == *host && now < wake.opens)
+            week::backup_wakes(self, &timeline)
+                .into_iter()
+                .find(|wake| wake.host == *host && now < wake.opens)
         });
         let booked = self.status.booked_windows().into_iter().find(|window| window.host == *host);
         let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);

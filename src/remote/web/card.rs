@@ -137,7 +137,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         return ctx.sentence(&down.sentence);
     }
 
-    match (forecast(ctx, host), host.relevant_reasons().next()) {
+    match (forecast(ctx, host), host.deciding_reason()) {
         (Some(next), _) if is_off_by_schedule(host) => next,
         (_, Some(first)) => reason_with_forecast(ctx, host, first),
         (next, None) => next.unwrap_or_default(),

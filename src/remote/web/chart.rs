@@ -83,7 +83,7 @@ impl Chart<'_> {
             }
             @for (period, kind) in self.coloured(periods) {
                 g.open[period.open] data-on=(code(kind)) {
-                    (self.bar(period.from, period.until, &self.describe(period, periods)))
+                    (self.bar(period.from, period.until, &self.describe(period)))
                 }
             }
         }
@@ -146,19 +146,15 @@ impl Chart<'_> {
         self.position(until) - self.position(from)
     }
 
-    /// The times of a period and its reason, as a sentence. It is one of `all` periods of its host.
-    pub fn describe(&self, period: &WeekPeriod, all: &[&WeekPeriod]) -> String {
-        if !period.open {
-            return self.title(&period.sentence, period.from, period.until);
-        }
-
-        let WeekPeriod { from, sentence, .. } = period;
-        let continues = |earlier: &&WeekPeriod| earlier.until == *from && earlier.ends_with_backup;
-        self.ctx.localise(&if period.ends_with_backup && all.iter().any(continues) {
-            format!("After {from:.0} it stays on until the backup has ended.")
+    /// The times of a period and its reason, as a sentence.
+    pub fn describe(&self, period: &WeekPeriod) -> String {
+        let WeekPeriod { from, until, sentence, .. } = period;
+        if period.open || period.ends_with_backup {
+            let times = open_times(self.ctx, period, period.ends_with_backup);
+            format!("{}: {}.", with_capital(&times), self.ctx.localise(sentence))
         } else {
-            format!("May be on from {from:.0}: {sentence}.")
-        })
+            self.title(sentence, *from, *until)
+        }
     }
 
     fn title(&self, why: &str, from: Timestamp, until: Timestamp) -> String {
@@ -192,14 +188,28 @@ pub(super) fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String 
     let spans: Vec<_> = periods
         .chunk_by(|period, next| period.until == next.from && period.open == next.open)
         .map(|span| {
-            if span[0].open {
-                format!("may be on from {}", ctx.local.when(span[0].from))
+            let (first, last) = (&span[0], &span[span.len() - 1]);
+            if first.open || last.ends_with_backup {
+                open_times(ctx, first, last.ends_with_backup)
             } else {
-                format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
+                format!("on {}", ctx.period(first.from, last.until))
             }
         })
         .collect();
     spans.join(", ")
+}
+
+/// The words for a time on that begins with `first`, and whose end nobody knows.
+fn open_times(ctx: &PageContext<'_>, first: &WeekPeriod, ends_with_backup: bool) -> String {
+    let end = if ends_with_backup { " until the backup has ended" } else { "" };
+    let from = ctx.local.when(first.from);
+    if first.open {
+        format!("may be on from {from}{end}")
+    } else if ctx.status().at < first.from {
+        format!("on from {from}{end}")
+    } else {
+        format!("on{end}")
+    }
 }
 
 /// The name of a kind in the JSON, by which the style sheet colours it.

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::Zoned;
 use maud::{Markup, html};
-use spot_planner::status::week::HostHours;
+use spot_planner::status::week::{HostHours, with_whole_backups};
 
 use super::chart::{Chart, Row, booked_off, in_words};
 use super::page::{PageContext, percent};
@@ -23,9 +23,10 @@ pub(super) fn bar(ctx: &PageContext<'_>, hours: &HostHours) -> Markup {
 
     // The words have the real end of a time on, also if that is beyond the bar.
     let (on_until, _) = hours.next_sleep(now + LENGTH);
-    let described = hours.periods.partition_point(|period| period.from < on_until);
-    let label = format!("Next 24 hours: {}", in_words(ctx, &hours.periods[..described]));
-    let periods: Vec<_> = hours.periods.iter().filter(|period| chart.shows(period)).collect();
+    let all = with_whole_backups(&hours.periods, now);
+    let described = all.partition_point(|period| period.from < on_until);
+    let label = format!("Next 24 hours: {}", in_words(ctx, &all[..described]));
+    let periods: Vec<_> = all.iter().filter(|period| chart.shows(period)).collect();
     let marks: Vec<_> = marked_times(&ctx.local.at(now))
         .map(|time| (chart.position(time.timestamp()), time))
         .filter(|(x, _)| LABELLED.contains(x))
@@ -57,10 +58,12 @@ pub(super) fn legend(ctx: &PageContext<'_>, bars: &[HostHours]) -> Markup {
     let days = [(ctx.local.at(now), now + LENGTH)];
     let chart = Chart { ctx, days: &days, known_since: now };
 
+    let drawn: Vec<_> = bars.iter().map(|hours| with_whole_backups(&hours.periods, now)).collect();
     let rows: Vec<_> = bars
         .iter()
-        .map(|hours| Row {
-            periods: hours.periods.iter().collect(),
+        .zip(&drawn)
+        .map(|(hours, periods)| Row {
+            periods: periods.iter().collect(),
             booked_off: booked_off(ctx, &hours.host),
         })
         .collect();

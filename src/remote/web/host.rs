@@ -139,7 +139,12 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             p.fault { (ctx.sentence(&fault)) }
         }
         (listed(&faults))
-        @if let Some(next) = next { p { strong { (next) } } }
+        @if let Some(next) = next {
+            p {
+                strong { (next) }
+                @if let Some(wake) = host.early_wake() { " " span.dim { (ctx.sentence(&wake)) } }
+            }
+        }
         div.why {
             @for reason in host.relevant_reasons() { p { (card::reason(ctx, host, reason)) } }
             @if let Some(down) = ctx.published.down_after_requests(host) {

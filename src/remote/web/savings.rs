@@ -20,7 +20,7 @@ const DAY: Duration = Duration::from_hours(24);
 const NAMED_AT_MOST: usize = 3;
 
 pub(super) fn tile(ctx: &PageContext<'_>) -> Markup {
-    let has_savings = time_off(&ctx.status().savings.total) >= SHORTEST_SAVING;
+    let has_savings = has_savings(ctx);
     html! {
         div.tile.power id="power" {
             div.figures {
@@ -92,35 +92,55 @@ fn total(ctx: &PageContext<'_>) -> Markup {
 
 /// The chart and its sum. A full bar means that every host that slept on any of these days was off all day.
 fn last_days(ctx: &PageContext<'_>) -> Markup {
-    let days = days_up_to_today(ctx);
-    let Some((_, first)) = days.first() else { return Markup::default() };
-    let sleepers: Vec<_> = hosts_off(ctx, &(first.start..ctx.status().at)).collect();
+    let sleepers = sleepers_of_last_days(ctx);
+    if sleepers.is_empty() {
+        return html! { p.label { "No host was off in the last seven days." } };
+    }
+    let full = DAY.mul_f64(sleepers.len() as f64);
+
+    html! {
+        figure.last-days {
+            figcaption.label { (caption(&sleepers)) }
+            ol { @for (day, times) in &days_up_to_today(ctx) { (column(ctx, day, times, full)) } }
+        }
+    }
+}
+
+/// The sum of that chart, for Week.
+pub(super) fn sum_of_last_days(ctx: &PageContext<'_>) -> Markup {
+    let sleepers = sleepers_of_last_days(ctx);
+    html! { @if has_savings(ctx) && !sleepers.is_empty() { p { (caption(&sleepers)) "." } } }
+}
+
+fn has_savings(ctx: &PageContext<'_>) -> bool {
+    time_off(&ctx.status().savings.total) >= SHORTEST_SAVING
+}
+
+fn sleepers_of_last_days<'c>(ctx: &'c PageContext<'_>) -> Vec<(&'c HostName, PeriodSavings)> {
+    let Some((_, first)) = days_up_to_today(ctx).into_iter().next() else { return Vec::new() };
+    hosts_off(ctx, &(first.start..ctx.status().at)).collect()
+}
+
+fn caption(sleepers: &[(&HostName, PeriodSavings)]) -> Markup {
     let mut sum = PeriodSavings::default();
-    for (_, saved) in &sleepers {
+    for (_, saved) in sleepers {
         sum.add(*saved);
     }
 
     let names: Vec<_> = sleepers.iter().map(|(host, _)| escaped(host.as_str())).collect();
     let hosts = match &names[..] {
-        [] => return html! { p.label { "No host was off in the last seven days." } },
         [only] => only.clone(),
         few if few.len() <= NAMED_AT_MOST => format!("{} combined", list(few)),
         many => format!("{} hosts combined", many.len()),
     };
-    let full = DAY.mul_f64(sleepers.len() as f64);
 
     html! {
-        figure.last-days {
-            figcaption.label {
-                "Last 7 days: "
-                strong {
-                    (hours(time_off(&sum))) " off"
-                    @if let Some(kwh) = sum.kwh { ", " (energy(kwh)) " saved" }
-                }
-                " (" (hosts) ")"
-            }
-            ol { @for (day, times) in &days { (column(ctx, day, times, full)) } }
+        "Last 7 days: "
+        strong {
+            (hours(time_off(&sum))) " off"
+            @if let Some(kwh) = sum.kwh { ", " (energy(kwh)) " saved" }
         }
+        " (" (hosts) ")"
     }
 }
 

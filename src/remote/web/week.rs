@@ -8,13 +8,16 @@ use axum::response::Response;
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
 use spot_messages::phrase;
+use spot_model::HostName;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, days};
+use spot_planner::status::week::{
+    CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, with_whole_backups,
+};
 use spot_planner::status::{ClusterHistory, HostView, escaped};
 
 use super::chart::{Chart, Row, booked_off, code, in_words};
 use super::page::{PageContext, host_path};
-use super::{Web, bookings, energy, login, state_badge, windows};
+use super::{Web, bookings, energy, login, savings, state_badge, windows};
 
 /// Less energy than this would be shown as 0.0 kWh.
 const SHOWN_WATT_HOURS: u64 = 50;
@@ -28,7 +31,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let past = web.past(ctx.status().at).await;
     let unread = past.as_ref().err().cloned();
     let past = past.unwrap_or_default();
-    let week = Week::of(&ctx.published, &past.on_times, None);
+    let week = shown_week(&ctx, &past, None);
     let days = days(&week, &ctx.local.zone);
     let (past_chart, coming_chart) = charts(&ctx, &week, &days);
 
@@ -60,6 +63,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
             } @else {
                 (best_change(&ctx, &week))
             }
+            (savings::sum_of_last_days(&ctx))
             div.chart {
                 (past_chart.axis())
                 @for hours in &week.hosts {
@@ -76,7 +80,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
 
 /// The coming and the past week on the page of a host.
 pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostView) -> Markup {
-    let week = Week::of(&ctx.published, &past.on_times, Some(&host.name));
+    let week = shown_week(ctx, past, Some(&host.name));
     let days = days(&week, &ctx.local.zone);
     let (past_chart, coming_chart) = charts(ctx, &week, &days);
     html! {
@@ -93,6 +97,15 @@ pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostV
             }
         }
     }
+}
+
+/// The week of one host or of all, with one period for each coming backup.
+fn shown_week(ctx: &PageContext<'_>, past: &ClusterHistory, only: Option<&HostName>) -> Week {
+    let mut week = Week::of(&ctx.published, &past.on_times, only);
+    for hours in &mut week.hosts {
+        hours.planned = with_whole_backups(&hours.planned, week.at);
+    }
+    week
 }
 
 /// The charts of the past and of the coming days. Today is in both.
@@ -182,19 +195,30 @@ fn meaning_of_gaps(chart: &Chart<'_>, week: &Week) -> &'static str {
     if was_stopped { "Off, or spot was not running" } else { "Off" }
 }
 
-/// The coming periods in words, folded. One that ends in the minute of its beginning is left out.
+/// The coming periods in words, folded.
 fn coming_times<'a>(chart: &Chart<'a>, week: &'a Week) -> Markup {
-    let minute = |at: Timestamp| at.as_second() / 60;
     let lists = week.hosts.iter().map(|hours| {
-        let periods: Vec<_> = hours.planned.iter().filter(|period| chart.shows(period)).collect();
-        let lines = periods
-            .iter()
-            .filter(|period| period.open || minute(period.from) < minute(period.until))
-            .map(|period| html! { (key(period.kind)) " " (chart.ctx.words(&chart.describe(period, &periods))) })
-            .collect();
-        (hours, lines)
+        let line = |period: &WeekPeriod| {
+            let mut period = period.clone();
+            if period.kind == OnKind::Upkeep
+                && let Some(reason) = hours.backup_reasons.get(&period.from)
+            {
+                period.sentence += &format!(", {reason}");
+            }
+            html! { (key(period.kind)) " " (chart.ctx.words(&chart.describe(&period))) }
+        };
+        let is_listed = |period: &&WeekPeriod| chart.shows(period) && is_worth_a_row(period, hours);
+        (hours, hours.planned.iter().filter(is_listed).map(line).collect())
     });
     folded_by_host("coming-times", "Times and reasons", lists.collect(), &Markup::default())
+}
+
+/// A period is not if it ends in the minute of its beginning, or only leads up to a backup.
+fn is_worth_a_row(period: &WeekPeriod, hours: &HostWeek) -> bool {
+    let minute = |at: Timestamp| at.as_second() / 60;
+    let leads_to_backup = period.kind == OnKind::Switching
+        && hours.planned.iter().any(|next| next.from == period.until && next.ends_with_backup);
+    !leads_to_backup && (period.open || minute(period.from) < minute(period.until))
 }
 
 /// The hours and the energy of each cause in the past week, folded.

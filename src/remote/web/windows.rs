@@ -191,7 +191,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
                     (escaped(&window.policy))
                     @if let Some(price) = &window.cheapest { " (" (escaped(price)) ")" }
                     @if !window.remaining.is_empty() { " (partly skipped)" }
-                    @if window.open && !window.paused { " (if needed)" }
+                    @if let Some(reason) = &window.reason { ", " (ctx.words(reason)) }
                 }
             }
             @if window.paused { span.badge { "skipped" } }

@@ -1,7 +1,7 @@
 //! The state of one host and its reasons: briefly for tables, and in full for `spot why`.
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, Text, phrase};
+use spot_messages::{BlockCode, ReasonCode, Text, phrase, with_capital};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
@@ -70,7 +70,8 @@ fn headline(console: &Console, why: &WhyView) -> String {
         Some(NextSwitch::StaysOff) => format!("No wake is planned in the next {DAYS} days."),
         _ => String::new(),
     };
-    format!("{name} {present}{but}. {next}{stays}")
+    let wake = host.early_wake().map_or(String::new(), |wake| format!(" {}.", with_capital(&wake)));
+    format!("{name} {present}{but}. {next}{wake}{stays}")
 }
 
 fn off_until_undrained(host: &HostView) -> String {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_messages::phrase;
 use spot_model::{BackupRun, BackupStage, HostName};
 use spot_policy::Policy;
@@ -15,6 +16,7 @@ use super::layers::CourseHours;
 use super::stay::{Ending, ForeseenStay, StaySource};
 use super::uncertain::{ASSUMED_BACKUP, for_backup};
 use super::votes::Outlook;
+use super::wake_cause::WakeCause;
 use crate::facts::input::later_backups::with_later_runs;
 use crate::facts::input::upkeep_runs::Run;
 use crate::ledger::{OnKind, SHORTEST_SLEEP};
@@ -32,6 +34,8 @@ pub struct BackupWake {
     ended: Option<Timestamp>,
     /// If not, it depends on hours that are only possible.
     pub is_certain: bool,
+    /// `because host2 is used on Tuesday`, or the same with `if`. A run that is due has none.
+    pub reason: Option<String>,
 }
 
 /// One host that is wanted for the run of a job at one time.
@@ -47,7 +51,7 @@ struct Walk<'w> {
     backed_up: BTreeMap<(&'w HostName, &'w str), Timestamp>,
     /// Since when a host has had a run of a job to repeat.
     missed: BTreeMap<(&'w HostName, &'w str), Timestamp>,
-    wanted: BTreeSet<Wanted<'w>>,
+    wanted: BTreeMap<Wanted<'w>, WakeCause<'w>>,
 }
 
 /// The hosts at one run of a [`Walk`].
@@ -82,15 +86,21 @@ pub(super) fn wakes(
         .collect();
     coming.sort_by_key(|(at, _)| *at);
 
-    let mut counts: BTreeMap<Wanted<'_>, usize> = BTreeMap::new();
+    // Each wake has one cause for each course in which it happens.
+    let mut causes: BTreeMap<Wanted<'_>, Vec<WakeCause<'_>>> = BTreeMap::new();
     for hours in courses {
-        for wanted in Walk::new(policy, outlook, hours, times.start).through(&coming) {
-            *counts.entry(wanted).or_default() += 1;
+        for (wanted, cause) in Walk::new(policy, outlook, hours, times.start).through(&coming) {
+            causes.entry(wanted).or_default().push(cause);
         }
     }
 
     let mut wakes = present_wakes(policy, backups, times.start);
-    for ((at, host, job), count) in counts {
+    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
+    for ((at, host, job), causes) in causes {
+        let is_certain = causes.len() == courses.len();
+        let conjunction = if is_certain { "because" } else { "if" };
+        let cause = causes[0].words(host, times.start, &zone);
+
         let storage = runs.iter().find(|run| run.job == job).map(|run| &run.storage);
         let rule = policy.backups(host).find(|(_, jobs)| Some(&jobs.storage) == storage);
         wakes.push(BackupWake {
@@ -99,7 +109,8 @@ pub(super) fn wakes(
             title: phrase!(REASONS, "window/upkeep", job),
             rule: rule.map(|(name, _)| name.to_owned()).unwrap_or_default(),
             ended: None,
-            is_certain: count == courses.len(),
+            is_certain,
+            reason: Some(format!("{conjunction} {cause}")),
         });
     }
     wakes.sort();
@@ -126,6 +137,7 @@ fn present_wakes(policy: &Policy, backups: &[BackupRun], now: Timestamp) -> Vec<
                 rule: rule.name.clone(),
                 ended: window.closes,
                 is_certain: true,
+                reason: None,
             });
         }
     }
@@ -171,10 +183,13 @@ impl<'w> Walk<'w> {
             let pending = host.repeats.iter().filter(|job| job.is_pending && !host.is_on);
             missed.extend(pending.map(|job| ((name, job.job.as_str()), now)));
         }
-        Walk { policy, outlook, hours, now, backed_up, missed, wanted: BTreeSet::new() }
+        Walk { policy, outlook, hours, now, backed_up, missed, wanted: BTreeMap::new() }
     }
 
-    fn through(mut self, runs: &[(Timestamp, &'w BackupRun)]) -> BTreeSet<Wanted<'w>> {
+    fn through(
+        mut self,
+        runs: &[(Timestamp, &'w BackupRun)],
+    ) -> BTreeMap<Wanted<'w>, WakeCause<'w>> {
         for &(at, run) in runs {
             self.repeat_missed_runs(at);
 
@@ -200,7 +215,9 @@ impl<'w> Walk<'w> {
             let on: Vec<_> = on.into_iter().filter(|host| !may_fail(host)).collect();
 
             let job = run.job.as_str();
-            self.wanted.extend(wanted.into_iter().map(|host| (at, host, job)));
+            let wanted: Vec<_> =
+                wanted.into_iter().map(|host| ((at, host, job), state.cause(host))).collect();
+            self.wanted.extend(wanted);
             for host in on {
                 self.backed_up.insert((host, job), at);
                 self.missed.remove(&(host, job));
@@ -226,7 +243,7 @@ impl<'w> Walk<'w> {
             };
 
             let servers = outlook.hosts[host].repeats(job).into_iter().flat_map(|job| &job.servers);
-            wanted.extend(servers.map(|server| (boot, server, job)));
+            wanted.extend(servers.map(|server| ((boot, server, job), WakeCause::RepeatOf(host))));
             false
         });
     }
@@ -240,7 +257,33 @@ impl<'w> Walk<'w> {
     }
 }
 
-impl AtRun<'_, '_> {
+impl<'w> AtRun<'_, 'w> {
+    /// Why the run needs `host`: for its own guests, or else for those of other hosts.
+    fn cause(&self, host: &HostName) -> WakeCause<'w> {
+        let users = self.run.upkeep_for.get(host).into_iter().flatten();
+        let (own, others): (Vec<_>, Vec<_>) = users.partition(|user| *user == host);
+        if let Some(change) = self.change(host).filter(|_| !own.is_empty()) {
+            return change;
+        }
+
+        let makes_backup = |user: &&HostName| self.is_on(user) || self.needs(user);
+        WakeCause::NeededBy(others.into_iter().filter(makes_backup).collect())
+    }
+
+    /// Why the guests of `host` may differ from their last backup, if they do.
+    fn change(&self, host: &HostName) -> Option<WakeCause<'w>> {
+        let Walk { outlook, hours, backed_up, .. } = self.walk;
+        let job = self.run.job.as_str();
+        let Some(since) = backed_up.get(&(host, job)) else {
+            let known = outlook.hosts.get(host).and_then(|host| host.outdated.get(job));
+            return Some(known.map_or(WakeCause::NoBackupSeen, |why| WakeCause::Outdated(*why)));
+        };
+
+        let uses =
+            hours.uses(host).iter().filter(|used| *since < used.end && used.start <= self.at);
+        uses.map(|used| used.start.max(*since)).max().map(WakeCause::UseFrom)
+    }
+
     fn is_kept_off_if(&self, assumption: Assumption, host: &HostName) -> bool {
         let Some(outlook) = self.walk.outlook.hosts.get(host) else { return true };
         outlook.pauses_against_demand_if(assumption).any(|pause| pause.contains(&self.at))
@@ -262,10 +305,7 @@ impl Run for AtRun<'_, '_> {
     }
 
     fn has_changes(&self, host: &HostName) -> bool {
-        let Some(since) = self.walk.backed_up.get(&(host, self.run.job.as_str())) else {
-            return true;
-        };
-        self.walk.hours.uses(host).iter().any(|used| *since < used.end && used.start <= self.at)
+        self.change(host).is_some()
     }
 
     fn is_on(&self, host: &HostName) -> bool {
@@ -278,7 +318,7 @@ impl Run for AtRun<'_, '_> {
         let from = (at - SHORTEST_SLEEP).max(walk.now);
         let mut earlier = walk.wanted.range((from - ASSUMED_BACKUP, host, "")..);
         spans(walk.hours.periods(host)).any(|(on, off)| on <= at && from < off)
-            || earlier.any(|(_, woken, _)| *woken == host)
+            || earlier.any(|((_, woken, _), _)| *woken == host)
     }
 
     fn is_kept_off(&self, host: &HostName) -> bool {

@@ -22,6 +22,7 @@ use crate::facts::power_cycle::{
 use crate::facts::priority::order::Wish;
 use crate::facts::priority::outage;
 use crate::facts::priority::pause::{ActivePause, allows_staying_on, pause_against, pauses};
+use crate::ledger::backup_wakes::Outdated;
 use crate::ledger::{AttemptKind, OnKind, PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 use crate::plan::constraints::inhibit::backups::waits_for_backups;
 use crate::plan::constraints::machines;
@@ -91,6 +92,8 @@ pub struct HostOutlook {
     pub is_paused_by_signal: bool,
     /// The backup jobs that have nothing new to back up there.
     pub up_to_date: BTreeSet<String>,
+    /// Why others have, unless none of their runs has been seen there.
+    pub outdated: BTreeMap<String, Outdated>,
     /// The jobs that PVE repeats at its next boot if it misses a run.
     pub repeats: Vec<RepeatedJob>,
     /// Its present pause has no named end, and ends with the first backup after this time.
@@ -198,6 +201,7 @@ impl HostOutlook {
             is_paused_by_signal: ctx.pausing_signal(host).is_some(),
             guest_schedules: guest_schedules(ctx, host),
             up_to_date: up_to_date(ctx, host),
+            outdated: ctx.ledger.backups.wakes.outdated_on(host),
             repeats: repeated_jobs(ctx, host),
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings)

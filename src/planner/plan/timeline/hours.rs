@@ -41,6 +41,7 @@ impl WeekPeriod {
             && last.open == self.open
         {
             last.until = self.until;
+            last.ends_with_backup = self.ends_with_backup;
         } else {
             periods.push(self);
         }
@@ -91,13 +92,18 @@ impl HostHours {
     }
 
     /// What the host is woken for at the beginning of `wake`. The time in which it boots ahead of a
-    /// window does not say that.
-    pub fn cause_of_wake<'h>(&'h self, wake: &'h WeekPeriod) -> &'h str {
+    /// window does not say that, so the window is then named with its own time.
+    pub fn cause_of_wake(&self, wake: &WeekPeriod) -> String {
         let cause = self
             .periods
             .iter()
             .find(|period| wake.from <= period.from && period.kind != OnKind::Switching);
-        &cause.unwrap_or(wake).sentence
+        match cause {
+            Some(cause) if wake.from < cause.from => {
+                format!("{} at {:.0}", cause.sentence, cause.from)
+            }
+            Some(_) | None => wake.sentence.clone(),
+        }
     }
 
     /// What keeps the host on from `from` until its power-off at `until`: the reason that ends last.

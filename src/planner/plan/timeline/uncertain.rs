@@ -22,7 +22,7 @@ use crate::facts::input::own_times::without;
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind, SHORTEST_SLEEP};
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
 
-pub(super) const KEPT_BY_MIN_ON: &str = "its `min_on` keeps it on";
+pub const KEPT_BY_MIN_ON: &str = "`min_on` in the policy keeps it on for a while after each boot";
 
 /// How long a backup is assumed to take until one has been observed.
 pub const ASSUMED_BACKUP: Duration = Duration::from_hours(1);
