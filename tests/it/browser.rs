@@ -832,6 +832,48 @@ fn a_phone_says_in_words_that_the_service_is_gone() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn a_page_is_not_live_while_the_service_hangs() {
+    play(async |home, browser| {
+        // The long timers of the page run as fast as the clock of the service.
+        let source = format!(
+            "const real = setTimeout;
+             setTimeout = (then, ms, ...more) => real(then, ms > 60000 ? ms / {SPEED} : ms, ...more)"
+        );
+        browser
+            .chromium("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }))
+            .await;
+        browser.log_in(home).await;
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+
+        let service = home.running.as_ref().expect("it runs");
+        service.signal("STOP");
+        browser.until("document.getElementById('live').textContent === 'not live'").await;
+        service.signal("CONT");
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn log_out_works_after_a_new_login_in_another_tab() {
+    browsed(async |browser| {
+        let home = served_with(WORLD, POLICY, "private: false");
+        browser.log_in(&home).await;
+        let token = "document.querySelector('form[action=\"/logout\"] [name=form]').value";
+        let first = browser.script(&format!("return {token}")).await;
+
+        let login = json!({ "name": "anna", "password": PASSWORD });
+        let request = format!("{{ method: 'POST', body: new URLSearchParams({login}) }}");
+        browser.script(&format!("fetch('/login', {request})")).await;
+        browser.until(&format!("{token} !== {first}")).await;
+
+        browser.click("form[action='/logout'] button").await;
+        browser.until("document.querySelector('.top a[href=\"/login\"]')").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn the_link_to_older_entries_is_updated_with_the_entries() {
     play(async |home, browser| {
         browser.log_in(home).await;

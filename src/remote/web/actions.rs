@@ -27,6 +27,7 @@ use spot_planner::status::{CommandPreview, ServiceTrouble};
 use spot_service::{Command, CommandReply, Submission};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
+use url::form_urlencoded;
 
 use super::auth::is_same_origin;
 use super::buttons::start_guest;
@@ -69,6 +70,7 @@ pub(super) fn not_found() -> Response {
 async fn show(
     State(web): State<Web>,
     headers: HeaderMap,
+    uri: Uri,
     Path((verb, target)): Path<(String, String)>,
     Query(mut given): Query<ActionForm>,
 ) -> Response {
@@ -77,7 +79,11 @@ async fn show(
 
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
     given.complete_end(&ctx);
-    if let Some(ends) = LaterEnds::of(&ctx, &action, &given) {
+    // An end that is given but empty was cleared by the user.
+    let mut fields = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
+    if !fields.any(|(name, _)| name == "until")
+        && let Some(ends) = LaterEnds::of(&ctx, &action, &given)
+    {
         ends.preselect(&mut given);
     }
     if let Some(refused) = given.time_refusal(&ctx, &action) {

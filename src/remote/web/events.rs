@@ -1,8 +1,8 @@
 //! `GET /events`: notifies open pages of a new status.
 //!
-//! The event carries no data: the page fetches itself again and replaces the parts that differ.
-//! Live updates and a fresh page are therefore always equal, and a browser that was offline misses
-//! nothing.
+//! The event carries only the time of the turn: the page fetches itself again and replaces the parts
+//! that differ. Live updates and a fresh page are therefore always equal, and a browser that was
+//! offline misses nothing.
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 use spot_io::address::Address;
-use spot_messages::{BlockCode, Text, web_user, with_capital};
+use spot_messages::{BlockCode, SuggestedCommand, Text, Verb, web_user, with_capital};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, escaped,
@@ -170,13 +170,24 @@ impl<'a> PageContext<'a> {
                     && let Some((label, address)) = buttons::offered(offer, self.status()) {
                     @if offer.until { @if place == 0 { "Until you " } @else { "until you " } }
                     @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
-                    a.offer href=(address) { (escaped(&label)) }
+                    @if self.has_nothing_to_end(offer) { (escaped(&label)) }
+                    @else { a.offer href=(address) { (escaped(&label)) } }
                 } @else if place == 0 {
                     (self.with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
                 } @else { (self.with_code(&plain(piece))) }
             }
             (full_stop(&text))
         }
+    }
+
+    /// Whether `offer` ends a drain or a freeze that is only previewed so far.
+    fn has_nothing_to_end(&self, offer: &SuggestedCommand) -> bool {
+        let mut hosts = self.status().hosts.iter().filter(|host| host.name.as_str() == offer.host);
+        hosts.any(|host| match offer.verb {
+            Verb::Undrain => !host.draining,
+            Verb::Unfreeze => !host.frozen,
+            _ => false,
+        })
     }
 
     /// A complete sentence, with a capital and a full stop.
@@ -324,13 +335,16 @@ impl<'a> PageContext<'a> {
                 span.grow {}
                 (self.clock())
                 span.live id="live" data-state="off" hidden { "live" }
-                @if let Some(session) = &self.session {
-                    form.inline method="post" action="/logout" {
-                        input type="hidden" name="form" value=(session.form);
-                        button.quiet type="submit" title={ "Logged in as " (self.localise(&session.by)) } { "Log out" }
+                // A login in another tab begins a new session, whose token this form needs.
+                div id="session" data-live {
+                    @if let Some(session) = &self.session {
+                        form.inline method="post" action="/logout" {
+                            input type="hidden" name="form" value=(session.form);
+                            button.quiet type="submit" title={ "Logged in as " (self.localise(&session.by)) } { "Log out" }
+                        }
+                    } @else if self.offers_actions() {
+                        a.button href="/login" { "Log in" }
                     }
-                } @else if self.offers_actions() {
-                    a.button href="/login" { "Log in" }
                 }
             }
             main id="main" tabindex="-1" { (body) }

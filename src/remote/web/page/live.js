@@ -6,11 +6,17 @@
   const announcer = document.getElementById("said");
   const RECONNECT_MS = 3000;
   const FETCH_TIMEOUT_MS = 20000;
+  // The service ends a turn every 30 seconds, and a slow response of PVE may delay one.
+  const SILENCE_MS = 75000;
   const LOG_IN_FIRST = 401;
   let busy = false;
   let renewAgain = false;
   // Closed while the page is hidden, because browsers limit the connections to one server.
   let source = null;
+  // The time of the last turn. A new connection gets it again, even from a service that hangs.
+  let lastTurn = null;
+  let silenceTimer = null;
+  let isSilent = false;
 
   const show = (state, words) => {
     if (!indicator) return;
@@ -52,7 +58,7 @@
       const news = states().filter((state) => !before.includes(state));
       if (news.length && announcer) announcer.textContent = news.join(", ");
       document.documentElement.dataset.renewed = String(Number(document.documentElement.dataset.renewed || 0) + 1);
-      show("on", "live");
+      if (!isSilent) show("on", "live");
     } catch (_) {
       show("off", "not live");
     }
@@ -68,10 +74,37 @@
     setTimeout(follow, RECONNECT_MS);
   };
 
+  const disconnect = () => {
+    clearTimeout(silenceTimer);
+    source?.close();
+    source = null;
+  };
+
+  // A connection reports no error if the service hangs, or if its host loses power.
+  const awaitTurn = () => {
+    clearTimeout(silenceTimer);
+    silenceTimer = setTimeout(() => {
+      isSilent = true;
+      show("off", "not live");
+      disconnect();
+      follow();
+    }, SILENCE_MS);
+  };
+
+  const onTurn = ({ data: turn }) => {
+    if (turn !== lastTurn) {
+      lastTurn = turn;
+      isSilent = false;
+      awaitTurn();
+    }
+    renew();
+  };
+
   const follow = () => {
     if (source || document.hidden) return;
     source = new EventSource("/events");
-    source.addEventListener("turn", renew);
+    awaitTurn();
+    source.addEventListener("turn", onTurn);
     source.addEventListener("error", () => {
       show("off", "not live");
       // The browser reconnects by itself unless the request was refused.
@@ -82,11 +115,7 @@
   };
 
   // A hidden page needs no updates; once it is visible, the first event comes at once.
-  const followIfVisible = () => {
-    if (!document.hidden) return follow();
-    source?.close();
-    source = null;
-  };
+  const followIfVisible = () => (document.hidden ? disconnect() : follow());
 
   // The result of an action is shown at once, even if no events arrive.
   document.addEventListener("action-done", renew);
