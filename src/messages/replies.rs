@@ -45,6 +45,11 @@ pub const ROWS: &[Row] = &[
     ("down/mount", "{by} has mounted {storage}, and cannot use it while {host} is off", ""),
     ("down/unknown", "spot cannot tell whether {host} is on; `spot doctor` shows why", ""),
     ("down/ends", "your request to keep {host} off ends at {until}", ""),
+    (
+        "down/applies_again",
+        "the earlier request to turn {host} off then applies again, so it turns off as soon as it can",
+        "",
+    ),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} will {first}stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),

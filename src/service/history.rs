@@ -13,7 +13,8 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::HostName;
 use spot_model::operation::OperationId;
-use spot_planner::ledger::Entry;
+use spot_model::request::Move;
+use spot_planner::ledger::{BootCause, Entry, LeaveCause};
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
 pub use self::action::action_rows;
@@ -152,8 +153,24 @@ impl HistorySearch {
         let zone = self.zone.clone().unwrap_or(TimeZone::UTC);
         let with_names = row.shown(&zone, &self.guest_names);
         let with_numbers = row.shown(&zone, &GuestNames::new());
-        let text = format!("{} {with_names} {with_numbers}", row.who).to_lowercase();
-        self.words.iter().all(|word| text.contains(&word.to_lowercase()))
+        let switch = row.source.as_deref().and_then(words_of_buttons).unwrap_or_default();
+        let text = format!("{} {with_names} {with_numbers} {switch}", row.who).to_lowercase();
+
+        // By itself, the `on` of `turned on` would be found in many other words.
+        self.words
+            .chunk_by(|word, _| word.eq_ignore_ascii_case("turned"))
+            .all(|term| text.contains(&term.join(" ").to_lowercase()))
+    }
+}
+
+/// What the buttons of the web UI call the switch that an entry is about.
+fn words_of_buttons(entry: &Entry) -> Option<&'static str> {
+    match entry {
+        Entry::Begun { purpose: Move::Wake(_), .. }
+        | Entry::HostUp { how: BootCause::ByHand, .. } => Some("turned on"),
+        Entry::Begun { purpose: Move::PowerOff(_), .. }
+        | Entry::HostLeft { leaving: LeaveCause::ByOthers, .. } => Some("turned off"),
+        _ => None,
     }
 }
 

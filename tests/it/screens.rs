@@ -4,6 +4,8 @@
 //! as a user would before you commit it.
 
 mod alarms;
+mod backup_wakes;
+mod dialogs;
 mod drains;
 mod everyday;
 mod guesses;

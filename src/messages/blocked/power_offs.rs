@@ -5,8 +5,8 @@ use crate::Row;
 pub(super) const ROWS: &[Row] = &[
     (
         "min_on",
-        "{host} came up a moment ago and stays on for its minimum time (`min_on`)",
-        "wait, or [spot down {host}]",
+        "{host} came up a moment ago, and stays on so that it is not switched too often",
+        "wait, or [spot down {host}]. `min_on` in the policy sets how long it stays on",
     ),
     (
         "power_offs_an_hour",

@@ -464,10 +464,10 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
     let expected = hosts + votes_of_device;
     let needed = expected / 2 + 1;
     let cost = match algorithm {
-        Algorithm::Ffsplit => format!(
-            "While the QDevice is down, {needed} of {hosts} hosts must be on, as without a \
-             QDevice."
-        ),
+        Algorithm::Ffsplit => {
+            let on = if hosts == 2 { "both hosts".into() } else { format!("{needed} hosts") };
+            format!("If the QDevice fails, the cluster has its quorum only while {on} are on.")
+        }
         Algorithm::Lms => {
             let discouraged = if hosts.is_multiple_of(2) {
                 ""

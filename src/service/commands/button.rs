@@ -29,9 +29,10 @@ impl CommandContext<'_> {
         }
 
         if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
+            let ended = subject_of(command);
             return Err(CommandReply::refused(
-                "nothing was done, because that has ended or was changed since the page was shown",
-                "go back, and check what applies now",
+                format!("nothing was done, because this {ended} no longer exists"),
+                "it has expired, or somebody has ended or replaced it. Go back to see what applies now",
             ));
         }
         reply
@@ -41,5 +42,15 @@ impl CommandContext<'_> {
     pub(crate) fn names_ended_by(&self, entries: &[Entry]) -> BTreeSet<String> {
         let after = self.ledger_after(entries).expect("a command concerns no operation");
         &standing_names(self.ledger) - &standing_names(&after)
+    }
+}
+
+/// What a button ends.
+fn subject_of(command: &Command) -> &'static str {
+    match command {
+        Command::CancelBooking { .. } | Command::CancelSharedBooking { .. } => "booking",
+        Command::Undrain { .. } => "drain",
+        Command::Unfreeze { .. } => "freeze",
+        _ => "request",
     }
 }

@@ -153,6 +153,7 @@ impl CommandContext<'_> {
         accepted
             .sentences
             .push(Text::from("the guest then follows its rule again, which may move or stop it"));
+        accepted.sentences.extend(self.pauses_in_force_again(&accepted.entries));
         Ok(accepted)
     }
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use jiff::{SignedDuration, Timestamp};
-use spot_messages::{Text, list};
-use spot_model::HostName;
-use spot_planner::facts::priority::pause::down_or_idle;
+use spot_messages::{Text, list, text};
+use spot_model::{HostName, Vmid};
+use spot_planner::facts::priority::pause::{ActivePause, down_or_idle, pauses};
 use spot_planner::ledger::{
-    BY_HAND, CommandNumber, DrainCommand, Lease, LeaseOrigin, Ledger, Pause, PausedBy,
+    BY_HAND, CommandNumber, DrainCommand, Entry, Lease, LeaseOrigin, Ledger, Pause, PausedBy,
 };
 
 use super::CommandContext;
@@ -98,6 +98,25 @@ impl CommandContext<'_> {
         })
     }
 
+    /// A sentence for each host that is on in spite of a command to turn it off, and whose last
+    /// request is ended by these `entries`.
+    pub(super) fn pauses_in_force_again(&self, entries: &[Entry]) -> Vec<Text> {
+        let ledger = self.ledger_after(entries).expect("a command concerns no operation");
+        let after = CommandContext { ledger: &ledger, ..*self };
+        let Some(facts) = after.facts() else { return Vec::new() };
+
+        let loses_last_request = |host: &HostName| {
+            !self.active_leases(host).is_empty() && after.active_leases(host).is_empty()
+        };
+        self.seen
+            .members()
+            .into_iter()
+            .filter(loses_last_request)
+            .filter(|host| pauses(&facts, host).iter().any(ActivePause::is_instruction))
+            .map(|host| text!(REPLIES, "down/applies_again", host))
+            .collect()
+    }
+
     pub(super) fn standing_pauses(&self, host: &HostName) -> impl Iterator<Item = &Pause> {
         let facts = self.facts();
         self.ledger.host(host).pauses.iter().filter(move |pause| {
@@ -150,11 +169,8 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
     let by = &lease.by;
     let until = until_phrase(lease.until);
     match (lease.origin, lease.guest) {
-        (LeaseOrigin::Start, Some(guest)) => {
-            format!("the automatic request for {host} (from the manual start of guest {guest})")
-                .into()
-        }
-        (LeaseOrigin::Door, _) => format!("the automatic request for {host} by {by}").into(),
+        (LeaseOrigin::Start, Some(guest)) => describe_starts(host, &[guest].into()),
+        (LeaseOrigin::Door, _) => format!("the request for {host} by {by}").into(),
         (
             LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock,
             guest,
@@ -164,11 +180,10 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
             format!("{} request for {guest}{host}{until}{because}", whose(by, reader)).into()
         }
         (LeaseOrigin::Button | LeaseOrigin::Start, _) => {
-            format!("the automatic request for {host}{until} (from its manual start)").into()
+            format!("the extra time{until} that {host} got when it was switched on manually").into()
         }
         (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => {
-            format!("the automatic request for {host}{until} (made when spot found it running)")
-                .into()
+            format!("the extra time{until} that {host} got when spot found it running").into()
         }
     }
 }
@@ -196,16 +211,17 @@ pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -
         requested.into_iter().map(|lease| describe_lease(host, lease, reader)).collect();
 
     let guests: BTreeSet<_> = started.iter().filter_map(|lease| lease.guest).collect();
-    if guests.len() > 1 {
-        let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
-        descriptions.push(
-            format!("the automatic requests for {host} (from the manual starts of {guests})")
-                .into(),
-        );
-    } else if let Some(lease) = started.first() {
-        descriptions.push(describe_lease(host, lease, reader));
+    if !guests.is_empty() {
+        descriptions.push(describe_starts(host, &guests));
     }
     descriptions.join(" and ")
+}
+
+/// The leases of guests that were started manually, possibly before `spot` was installed.
+fn describe_starts(host: &HostName, guests: &BTreeSet<Vmid>) -> Text {
+    let were = if guests.len() == 1 { "was" } else { "were" };
+    let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
+    format!("the extra time that {host} got when {guests} {were} started in PVE").into()
 }
 
 pub(super) fn describe_drain(host: &HostName, drain: &DrainCommand, reader: &str) -> Text {

@@ -50,6 +50,7 @@ impl CommandContext<'_> {
             }
         }
         accepted.sentences.dedup();
+        accepted.sentences.extend(self.pauses_in_force_again(&accepted.entries));
 
         if !accepted.others.is_empty() && !requester.confirmed {
             return Err(CommandReply::Confirm { sentence: accepted.others.join(", and ") });

@@ -159,8 +159,16 @@ impl<'e> Folding<'e> {
             Entry::Refused { request, clause, .. } => {
                 self.blocks.insert(BlockKey::of(clause.clone(), request), view);
             }
-            Entry::BlockLifted { code, .. } => self.drop_block(code, view, BRIEF_BLOCK),
-            Entry::ProblemRaised { code, .. } => self.drop_block(code, view, SAME_EVENT_WITHIN),
+            Entry::BlockLifted { code, .. } => {
+                let was_brief = self.drop_block(code, view, BRIEF_BLOCK);
+                // No later row would show that a backup is no longer at risk.
+                if !was_brief && code.is_missed_backup() {
+                    self.keep(view);
+                }
+            }
+            Entry::ProblemRaised { code, .. } => {
+                self.drop_block(code, view, SAME_EVENT_WITHIN);
+            }
             _ => {}
         }
     }
@@ -305,13 +313,13 @@ impl<'e> Folding<'e> {
         self.failures.insert((id, None, why));
     }
 
-    /// Removes the row of the block that `view` is about, if that is at most this old.
-    fn drop_block(&mut self, code: &BlockCode, view: &EntryView, age: Duration) {
-        if let Some(block) = self.blocks.remove(&block_key(code, view))
-            && follows_within(view, block, age)
-        {
-            self.rows.remove(&block.seq);
-        }
+    /// Removes the row of the block that `view` is about, if that is at most this old. Returns
+    /// whether it was.
+    fn drop_block(&mut self, code: &BlockCode, view: &EntryView, age: Duration) -> bool {
+        self.blocks
+            .remove(&block_key(code, view))
+            .filter(|block| follows_within(view, block, age))
+            .is_some_and(|block| self.rows.remove(&block.seq).is_some())
     }
 }
 

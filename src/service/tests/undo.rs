@@ -164,7 +164,7 @@ async fn cancelling_a_booking_that_was_replaced_does_not_look_successful() {
 
     // The page shows only refusals, so a booking that is gone must not look cancelled by it.
     let new_button = button(&mut home, cancel).await;
-    for expected in ["taken", "refused: nothing was done, because that has ended"] {
+    for expected in ["taken", "refused: nothing was done, because this booking no longer exists"] {
         let reply = reply_text(home.ask_as(new_button.clone(), true).await.0);
         assert!(reply.starts_with(expected), "{reply}");
     }

@@ -552,7 +552,7 @@ pub fn family_link(scene: &mut Scene) {
     scene.write(&format!("GET /door/films ({status})\n{text}"));
 }
 
-fn load(scene: &mut Scene, path: &str) -> String {
+pub fn load(scene: &mut Scene, path: &str) -> String {
     let path = path.to_owned();
     let (mailbox, mut submissions) = mpsc::channel(1);
     let published = scene.published();
@@ -623,7 +623,7 @@ async fn request(address: SocketAddr, head: &str, body: &str) -> String {
 }
 
 /// The text of a part of a page, with a line for each block and brackets around each button.
-fn text_of(html: &str) -> String {
+pub fn text_of(html: &str) -> String {
     let mut text = String::new();
     for part in html.split('<').skip(1) {
         let (tag, words) = part.split_once('>').expect("the end of a tag");

@@ -22,8 +22,8 @@ pub(super) fn pause_begun(
     } else if until.is_some() {
         format!("{by} switches {host} off until {time}")
     } else if opens.is_some() {
-        // The host does not stay off until then, because it is woken ahead of its window.
-        format!("{by} switches {host} off; its next window opens at {time}")
+        // The host does not stay off until then, because it is woken ahead of a window or backup.
+        format!("{by} switches {host} off; it is next needed at {time}")
     } else {
         format!("{by} switches {host} off")
     }
@@ -89,7 +89,7 @@ pub(super) fn lease_ended(
             format!("the request by {by} for guest {guest} on {host} ended: {why}")
         }
         None if by == BY_HAND => {
-            format!("the automatic request for {host} ended: {why}")
+            format!("the extra time that {host} got when it came on ended: {why}")
         }
         None => format!("the request by {by} for {host} ended: {why}"),
     }
@@ -138,8 +138,8 @@ pub(super) fn off_booked(host: &HostName, booking: &OffBooking) -> String {
 }
 
 pub(super) fn off_booking_ended(host: &HostName, booking: &OffBooking, why: &str) -> String {
-    let from = booking.from;
-    format!("{host} is no longer booked to be off from {from:.0}: {why}")
+    let OffBooking { by, from, .. } = booking;
+    format!("the booking by {by} for {host} to be off from {from:.0} ended: {why}")
 }
 
 pub(super) fn schedule_resumed(host: &HostName, why: &str, only: Option<&PausedBy>) -> String {

@@ -64,7 +64,7 @@ fn entries_that_are_no_longer_written_keep_their_kinds_and_sentences() {
              token cannot see it",
             "rest_in_vain, host2: host2 stays on, and guests that were stopped for its power-off \
              start again: a task runs",
-            "lease_granted, host4: anna switches host4 off; its next window opens at \
+            "lease_granted, host4: anna switches host4 off; it is next needed at \
              2030-01-07T09:00:00Z",
         ]
     );
