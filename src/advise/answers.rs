@@ -11,8 +11,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::quorum::advise::Change;
 use spot_model::{HostName, Vmid};
+use spot_planner::status::Price;
 
-use super::savings::Tariff;
 pub use super::typed_hours::{HourRange, OnOrOff, TypedHours};
 use super::week::WEEK;
 use super::weekdays::Weekdays;
@@ -302,6 +302,13 @@ impl FromStr for DoorAnswer {
             .collect::<Result<_, _>>()?;
         Ok(DoorAnswer { address, ports })
     }
+}
+
+/// What the owner has said beyond the policy.
+#[derive(Clone, Debug, Default)]
+pub struct Tariff {
+    pub watts: BTreeMap<HostName, f64>,
+    pub price: Option<Price>,
 }
 
 #[cfg(test)]

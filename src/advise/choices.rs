@@ -8,7 +8,6 @@ use spot_policy::{GuestRule, LocalDisks, Otherwise, Qnetd};
 use spot_pve::SurveyedJob;
 
 use super::answers::{ChoiceKind, Mover, Reach};
-use super::dependencies::DeclaredNeeds;
 use super::home::{Home, set_facts};
 use super::last_rule::LastRule;
 use super::roles::EssentialRole;
@@ -25,7 +24,7 @@ pub enum StopRisk {
 }
 
 impl StopRisk {
-    fn of(home: &Home, vmid: Vmid, needs: &DeclaredNeeds) -> Option<StopRisk> {
+    fn of(home: &Home, vmid: Vmid, role_as_server: Option<EssentialRole>) -> Option<StopRisk> {
         if home.setting.here == Here::Guest(vmid) {
             return Some(StopRisk::RunsSpot);
         }
@@ -35,7 +34,7 @@ impl StopRisk {
 
         let role = EssentialRole::of(&home.findings.seen.guests[&vmid]);
         let is_always_busy = !home.is_usually_stopped(vmid) && home.uses[&vmid].is_always_busy();
-        match role.or_else(|| needs.role_as_server(home, vmid)) {
+        match role.or(role_as_server) {
             Some(role) => Some(StopRisk::Essential(role)),
             None => is_always_busy.then_some(StopRisk::AlwaysBusy),
         }
@@ -128,12 +127,17 @@ impl StuckGuest {
 }
 
 /// The guests of the hosts that may sleep, each with what the present policy does as its choice.
-pub(super) fn stuck(home: &Home, needs: &DeclaredNeeds) -> Vec<StuckGuest> {
+pub(super) fn stuck(
+    home: &Home,
+    role_as_server: impl Fn(Vmid) -> Option<EssentialRole>,
+) -> Vec<StuckGuest> {
     let sleepers = home.sleepers();
     home.uses
         .keys()
         .filter(|vmid| sleepers.contains(&&home.findings.seen.guests[vmid].host))
-        .map(|vmid| under_present_policy(home, *vmid, StopRisk::of(home, *vmid, needs)))
+        .map(|vmid| {
+            under_present_policy(home, *vmid, StopRisk::of(home, *vmid, role_as_server(*vmid)))
+        })
         .collect()
 }
 

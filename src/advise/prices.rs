@@ -8,11 +8,10 @@ use serde::Serialize;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::Policy;
 
-use super::answers::ChoiceKind;
+use super::answers::{ChoiceKind, Tariff};
 use super::choices::{GIB, StuckGuest, target};
 use super::home::Home;
 use super::needs::HostNeeds;
-use super::savings::Tariff;
 use super::votes;
 
 /// What a network of 1 Gbit/s carries.

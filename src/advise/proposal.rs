@@ -4,7 +4,7 @@ use serde_yaml::{Mapping, Value};
 use spot_messages::phrase;
 use spot_model::{HostName, Observation, Tier};
 
-use super::answers::{Answers, HostHours, HourRange};
+use super::answers::{Answers, HostHours, HourRange, Tariff};
 use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, Windows};
@@ -13,7 +13,6 @@ use super::hours::{clock, end_clock};
 use super::last_rule::LastRule;
 use super::needs::{HostNeeds, WindowText, short_windows_note};
 use super::rules;
-use super::savings::Tariff;
 use super::suggestion::usual_hours_on;
 use super::weekdays::Weekdays;
 

@@ -1,13 +1,12 @@
 //! Watts and price, and the energy and money of the hours in which hosts are off.
 
-use std::collections::BTreeMap;
-
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::{HostName, Tier};
 use spot_planner::status::Price;
 use spot_policy::Policy;
 
+use super::answers::Tariff;
 use super::home::Home;
 
 const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
@@ -15,13 +14,6 @@ const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
 pub(super) const MEDIUM_WATTS: f64 = 40.0;
 const HIGH_WATTS: f64 = 80.0;
 const ASSUMED_MILLIONTHS: u64 = 300_000;
-
-/// What the owner has said beyond the policy.
-#[derive(Clone, Debug, Default)]
-pub struct Tariff {
-    pub watts: BTreeMap<HostName, f64>,
-    pub price: Option<Price>,
-}
 
 /// What a year saves.
 #[derive(Clone, Debug, Default, Serialize, JsonSchema)]

@@ -165,7 +165,7 @@ impl WholeAdvice {
 }
 
 fn with_possible_choices(home: &Home, dependencies: &DeclaredNeeds) -> Vec<StuckGuest> {
-    let mut guests = choices::stuck(home, dependencies);
+    let mut guests = choices::stuck(home, |vmid| dependencies.role_as_server(home, vmid));
     deciding::find_possible(home, &mut guests);
     guests
 }

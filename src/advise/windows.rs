@@ -4,7 +4,7 @@
 
 use jiff::civil::Time;
 
-use super::answers::HourRange;
+use super::typed_hours::HourRange;
 use super::week::{DAY, HalfHours, WEEK};
 use super::weekdays::Weekdays;
 

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use spot_advise::answers::{Answers, Mover};
-use spot_advise::savings::Tariff;
+use spot_advise::answers::{Answers, Mover, Tariff};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::{Home, WholeAdvice};
 use spot_messages::list;

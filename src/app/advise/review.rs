@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_advise::answers::Answers;
+use spot_advise::answers::{Answers, Tariff};
 use spot_advise::prices::{self, GuestGroup};
-use spot_advise::savings::{Tariff, YearlySaving};
+use spot_advise::savings::YearlySaving;
 use spot_advise::summary::AdviceSummary;
 use spot_advise::trial::{OnFor, PlayedHost, PlayedWeek, Trial};
 use spot_advise::{Home, WholeAdvice};

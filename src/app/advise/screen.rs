@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use spot_advise::answers::Answers;
+use spot_advise::answers::{Answers, Tariff};
 use spot_advise::last_rule::LastRule;
-use spot_advise::savings::Tariff;
 use spot_advise::summary::{GuestFate, GuestSummary, HostSummary};
 use spot_advise::trial::{OnFor, PlayedHost};
 use spot_advise::{Home, time_zone, votes};
