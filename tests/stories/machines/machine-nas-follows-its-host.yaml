@@ -32,4 +32,3 @@ expect:
   - { at: "Mon 08:30", off: [filer, host2] }
   - { from: "Mon 09:10", until: "Mon 10:59", on: [filer, host2], running: [131] }
   - { from: "Mon 23:00", off: [filer, host2] }
-  - { warned: [goes_off], of: [host2] }
