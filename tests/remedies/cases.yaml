@@ -560,7 +560,7 @@ cases:
           - { name: night, hosts: [host3], run: [{ from: "0 4 * * *", for: 4h }] }
       ends: Mon 08:04:45
   refusals qnetd/unsaid:
-    at: Mon 08:01
+    at: Mon 08:00:20
     then: { stopped: [130] }
     story:
       begins: Mon 07:40
@@ -570,11 +570,11 @@ cases:
       policy:
         guests: [{ match: { vmid: [130] }, prefer: [host1], run: [{ from: "0 4 * * *", for: 4h }] }]
         policies: [*long]
-      # Without an answer, host3 counts as shutting down for some minutes.
+      # Without an answer, host3 counts as shutting down for two minutes.
       events:
         - { at: Mon 07:58, answers: { path: /nodes/host3/status, method: POST, how: hang } }
-        - { at: Mon 07:59, down: host3 }
-      ends: Mon 08:02:30
+        - { at: Mon 07:59:30, down: host3 }
+      ends: Mon 08:01:30
   refusals qnetd/interrupted:
     at: Mon 08:00:30
     then: *off
@@ -765,6 +765,20 @@ cases:
       guests: [{ vmid: 160, kind: vm, host: host3, state: stopped, disks: [{ storage: nas }] }]
       policy:
         guests: [{ match: { vmid: [160] }, prefer: [host3], otherwise: shutdown, run: [{ from: "0 8 * * *", for: 8h }] }]
+  causes remedy/mount_now:
+    at: Mon 08:05
+    then: { running: [160] }
+    story:
+      begins: Mon 06:50
+      hosts: [{ name: host2, mounts: [{ path: /mnt/films, served_by: host3 }] }]
+      guests: [{ vmid: 160, kind: ct, host: host2, disks: [{ storage: nas }], config: { mp0: "/mnt/films,mp=/films" } }]
+      policy:
+        guests: [{ match: { vmid: [160] }, prefer: [host2], otherwise: shutdown }]
+        policies: [*long]
+      # host2 boots while the server of its mount is kept off.
+      events:
+        - { at: Mon 07:01, down: host3, for: 45m, yes: true }
+        - { at: Mon 07:02, down: host2, for: 25m, yes: true }
   causes remedy/up:
     at: Mon 08:05
     then: { running: [130] }

@@ -7,7 +7,7 @@ use spot_messages::Verb;
 pub fn commands(remedy: &str) -> Vec<Value> {
     let words: Vec<&str> = remedy
         .split(' ')
-        .map(|word| word.trim_matches(['`', ',', ';', '(', ')', '[', ']']))
+        .map(|word| word.trim_matches(['`', '.', ',', ';', '(', ')', '[', ']']))
         .collect();
 
     let command = |at: usize| match &words[at..] {
