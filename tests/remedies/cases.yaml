@@ -770,7 +770,7 @@ cases:
     then: { running: [160] }
     story:
       begins: Mon 06:50
-      hosts: [{ name: host2, mounts: [{ path: /mnt/films, served_by: host3 }] }]
+      hosts: [{ name: host2, mounts: [{ path: /mnt/films, served_by: host3 }] }, { name: host3, state: on }]
       guests: [{ vmid: 160, kind: ct, host: host2, disks: [{ storage: nas }], config: { mp0: "/mnt/films,mp=/films" } }]
       policy:
         guests: [{ match: { vmid: [160] }, prefer: [host2], otherwise: shutdown }]
