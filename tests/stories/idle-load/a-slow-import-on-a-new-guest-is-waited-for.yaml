@@ -20,3 +20,5 @@ expect:
   - { from: "Mon 18:30", until: "Fri 12:00", running: [201] }
   - { warned: [stays_on_daily], of: [host2] }
   - { from: "Fri 23:45", off: [host2] }
+  # A person has started the guest, so the end of its use is announced with a warning.
+  - { from: "Fri 12:00", warned: [goes_off], of: [host2] }

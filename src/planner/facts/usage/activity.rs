@@ -136,10 +136,15 @@ fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     measured_from(guest.record) > Some(facts.now)
 }
 
-/// Whether a guest has started so recently that its load cannot show yet whether it is in use.
+/// Whether the load of a guest cannot show yet whether it is in use: it has only just started, or its
+/// average has yet to show what its peaks are.
 pub fn awaits_first_measurement(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let state = use_state(facts, guest);
     let is_new = measured_from(guest.record).is_some_and(|from| facts.now < from + WATCHES_FOR);
-    is_starting(facts, guest) || (is_new && use_state(facts, guest) == UseState::Uncertain)
+
+    is_starting(facts, guest)
+        || (is_new && state == UseState::Uncertain)
+        || (!state.is_in_use() && peaks::may_turn_out_to_be_use(facts, guest))
 }
 
 /// The activity of guests and hosts, with one more observation.

@@ -157,21 +157,35 @@ fn was_read_within(facts: &Facts<'_>, peaks: &PeakWatch, time: Duration) -> bool
     peaks.reading.is_some_and(|reading| facts.now < reading.asked + time)
 }
 
+fn has_recent_peak(facts: &Facts<'_>, peaks: &PeakWatch) -> bool {
+    peaks.last.is_some_and(|at| facts.now <= at + BURST_RETURNS_WITHIN)
+}
+
+/// Whether a guest would be in use, or might be, if the peaks that were passed over counted.
+fn has_passed_over(facts: &Facts<'_>, guest: Guest<'_>, peaks: &PeakWatch) -> bool {
+    load::state(&peaks.passed_over, quiet_for(facts, guest), facts.now) != UseState::Unused
+}
+
 /// Whether the minutes of a guest are due: it has short peaks, and a level to compare them with.
 pub(super) fn is_reading_due(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> bool {
-    watch.peaks.last.is_some_and(|at| facts.now <= at + BURST_RETURNS_WITHIN)
+    has_recent_peak(facts, &watch.peaks)
         && !was_read_within(facts, &watch.peaks, READ_EVERY)
         && level(facts, guest, watch).is_some()
+}
+
+/// Whether a guest has peaks that the next reading may show to be a use.
+pub(super) fn may_turn_out_to_be_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    facts.seen.activity.idle.get(&guest.vmid).is_some_and(|IdleWatch { peaks, .. }| {
+        has_recent_peak(facts, peaks) || has_passed_over(facts, guest, peaks)
+    })
 }
 
 /// Whether the minutes of a guest must be read again before it is interrupted, because it is idle
 /// only as long as its peaks do not count.
 pub(crate) fn needs_fresh_reading(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let Some(IdleWatch { peaks, .. }) = facts.seen.activity.idle.get(&guest.vmid) else {
-        return false;
-    };
-    load::state(&peaks.passed_over, quiet_for(facts, guest), facts.now) != UseState::Unused
-        && !was_read_within(facts, peaks, FRESH_FOR)
+    facts.seen.activity.idle.get(&guest.vmid).is_some_and(|IdleWatch { peaks, .. }| {
+        has_passed_over(facts, guest, peaks) && !was_read_within(facts, peaks, FRESH_FOR)
+    })
 }
 
 #[cfg(test)]
