@@ -17,3 +17,5 @@ ends: Tue 06:00 +1w
 expect:
   - { from: "Sun 23:30", until: "Mon 06:00", off: [host2] }
   - { from: "Mon 23:30 +1w", off: [host2] }
+  # A person has started the guest, so the end of its first use is announced with a warning.
+  - { until: "Tue 06:00", warned: [goes_off], of: [host2] }

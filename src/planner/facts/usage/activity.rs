@@ -247,6 +247,11 @@ fn next_guest_record(
         if is_resting {
             *peaks = PeakWatch { reading: peaks.reading, ..PeakWatch::default() };
         }
+        // Its minutes are read while it starts, or its first peak afterwards would count as use.
+        if is_starting && sample == LoadSample::Load {
+            peaks.last = Some(facts.now);
+        }
+
         let backup = guest.locked_by_backup().then_some(facts.now);
         peaks.hidden_until = peaks.hidden_until.max(backup).max(measured_from(guest.record));
     }

@@ -168,8 +168,13 @@ fn has_passed_over(facts: &Facts<'_>, guest: Guest<'_>, peaks: &PeakWatch) -> bo
 
 /// Whether the minutes of a guest are due: it has short peaks, and a level to compare them with.
 pub(super) fn is_reading_due(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch) -> bool {
+    // A level that has arrived since may have raised the threshold above that load.
+    let counted = facts.seen.activity.guests.get(&guest.vmid).and_then(|record| record.last_load);
+    let mut last_loads = counted.into_iter().chain(watch.peaks.passed_over.last_load);
+
     has_recent_peak(facts, &watch.peaks)
         && !was_read_within(facts, &watch.peaks, READ_EVERY)
+        && last_loads.any(|figures| is_cpu_alone(facts, guest, figures))
         && level(facts, guest, watch).is_some()
 }
 
