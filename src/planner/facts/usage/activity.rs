@@ -138,7 +138,7 @@ fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether the load of a guest cannot show yet whether it is in use: it has only just started, or its
 /// average has yet to show what its peaks are.
-pub fn awaits_first_measurement(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+pub fn awaits_measurement(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let state = use_state(facts, guest);
     let is_new = measured_from(guest.record).is_some_and(|from| facts.now < from + WATCHES_FOR);
 

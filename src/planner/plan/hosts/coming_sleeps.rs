@@ -12,7 +12,7 @@ use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
 use super::undone::may_drain_again;
 use crate::facts::hosts::sender;
-use crate::facts::usage::activity::{awaits_first_measurement, use_state};
+use crate::facts::usage::activity::{awaits_measurement, use_state};
 use crate::facts::usage::load::SPIKES_DELAY_AT_MOST;
 use crate::facts::usage::waits;
 use crate::facts::{Blocked, Blocker, Facts, Guest, PlanResult, leases};
@@ -143,9 +143,9 @@ pub(in crate::plan) fn report(
         let ends_open_lease = leases::unsuspended(ctx, host)
             .any(|lease| leases::end(ctx, lease) == Some(end) && !lease.has_named_end());
         let awaits_measurement = !is_next_sleep_overridden(ctx, host)
-            && ctx.running_on(host).any(|guest| {
-                waits::delays_sleep(ctx, guest) && awaits_first_measurement(ctx, guest)
-            });
+            && ctx
+                .running_on(host)
+                .any(|guest| waits::delays_sleep(ctx, guest) && awaits_measurement(ctx, guest));
         sleeps.insert(
             host.clone(),
             ComingSleep {
