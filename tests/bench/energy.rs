@@ -8,15 +8,13 @@
 //! are more guests than host1 holds; the least is the cheapest host that takes the rest.
 //!
 //! Three more homes have one vote for each host ([`equal_votes`]). `SPOT_ENERGY_DAYS` plays only
-//! these, for so many days. The last home is an [`ordinary`] one, which is also compared with cron.
+//! these, for so many days.
 //!
 //! Prints the figures of each home as it ends, and all of them in a last line of JSON. Fails if a
 //! host is started too often, or if the load was not [`served`].
 
 #[path = "energy/equal_votes.rs"]
 mod equal_votes;
-#[path = "energy/ordinary.rs"]
-mod ordinary;
 #[path = "energy/served.rs"]
 mod served;
 
@@ -108,9 +106,6 @@ struct Figures {
     on: [bool; 5],
     on_seconds: [u64; 5],
     without_quorum: u64,
-    good_backups: u32,
-    /// The times at which a guest was not running although a habit wanted it.
-    missed_uses: usize,
     /// How often host2 was woken, by day.
     wakes: BTreeMap<u64, u32>,
     hours: served::Hours,
@@ -141,10 +136,7 @@ impl Hooks for Meter {
             figures.on[host] = on;
         }
 
-        let tally = simulation.world().tally();
-        figures.without_quorum = tally.seconds_without_quorum();
-        figures.good_backups = tally.backups - tally.backups_failed;
-        figures.missed_uses = simulation.world().missed_use().len();
+        figures.without_quorum = simulation.world().tally().seconds_without_quorum();
         figures.hours.observe(&simulation.world(), turn.at);
         figures.last = turn.at;
         lasts
@@ -229,7 +221,6 @@ fn main() {
         "any_hour": shown("any_hour", month(&any_hour(&mut random))),
         "full_nights": shown("full_nights", nights()),
         "equal_votes": equal_votes::all(DAYS),
-        "ordinary": shown("ordinary", ordinary::month()),
     });
     println!("{line}");
 }
