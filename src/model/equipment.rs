@@ -47,9 +47,13 @@ pub struct NetworkMount {
 }
 
 impl NetworkMount {
+    pub fn is_iscsi_session(&self) -> bool {
+        self.path.is_empty()
+    }
+
     /// Whether `path` lies on it.
     pub fn contains(&self, path: &str) -> bool {
-        !self.path.is_empty() && Path::new(path).starts_with(&self.path)
+        !self.is_iscsi_session() && Path::new(path).starts_with(&self.path)
     }
 }
 

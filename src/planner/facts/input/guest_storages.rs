@@ -56,6 +56,7 @@ impl<'a> GuestStorages<'a> {
                 for_start.extend(mounts.under(path));
             }
         }
+        in_use.extend(&mounts.sessions);
         if config.has_virtiofs {
             for_start.extend(mounts.all());
             in_use.extend(mounts.all());

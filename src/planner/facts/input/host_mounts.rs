@@ -59,7 +59,11 @@ pub fn storages_on<'a>(
 /// The network mounts of a host: those of its storages, and its own. Each is known by the name of
 /// its storage.
 #[derive(Default)]
-pub struct MountPoints<'a>(BTreeMap<&'a Path, Vec<&'a str>>);
+pub struct MountPoints<'a> {
+    by_path: BTreeMap<&'a Path, Vec<&'a str>>,
+    /// Nothing shows which of the host's local storages lie on these iSCSI targets.
+    pub sessions: Vec<&'a str>,
+}
 
 impl<'a> MountPoints<'a> {
     pub fn of(seen: &'a Observation, ledger: &'a Ledger, host: &HostName) -> MountPoints<'a> {
@@ -67,22 +71,25 @@ impl<'a> MountPoints<'a> {
         let of_storages = configs
             .filter(|(_, config)| config.is_mounted() && config.is_for(host))
             .filter_map(|(name, config)| Some((name, config.path.as_ref()?)));
-        let own = of_host(seen, ledger, host).map(|mount| (&mount.source, &mount.path));
+        let (sessions, own): (Vec<_>, Vec<_>) =
+            of_host(seen, ledger, host).partition(|mount| mount.is_iscsi_session());
+        let own = own.into_iter().map(|mount| (&mount.source, &mount.path));
 
-        let mut points = MountPoints::default();
+        let sessions = sessions.into_iter().map(|session| session.source.as_str()).collect();
+        let mut points = MountPoints { by_path: BTreeMap::new(), sessions };
         for (storage, path) in of_storages.chain(own) {
-            points.0.entry(Path::new(path)).or_default().push(storage);
+            points.by_path.entry(Path::new(path)).or_default().push(storage);
         }
         points
     }
 
     pub fn all(&self) -> impl Iterator<Item = &'a str> {
-        self.0.values().flatten().copied()
+        self.by_path.values().flatten().copied()
     }
 
     /// The mounts on which `path` lies.
     pub fn under(&self, path: &str) -> Vec<&'a str> {
-        let by_path: &BTreeMap<&Path, Vec<&'a str>> = &self.0;
+        let by_path: &BTreeMap<&Path, Vec<&'a str>> = &self.by_path;
         let mounts = Path::new(path).ancestors().filter_map(|above| by_path.get(above));
         mounts.flatten().copied().collect()
     }

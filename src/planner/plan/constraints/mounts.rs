@@ -67,7 +67,7 @@ fn doubtful_mount<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a Net
     let booted = booted(ctx, guest)?;
     let mounted = mounted_now(ctx, guest);
     host_mounts::of_host(ctx.seen, ctx.ledger, &guest.host)
-        .filter(|mount| !mount.is_automount && !mount.path.is_empty())
+        .filter(|mount| !mount.is_automount && !mount.is_iscsi_session())
         .filter(|mount| needed.contains(mount.source.as_str()))
         .filter(|mount| mounted.is_none_or(|paths| !paths.contains(&mount.path)))
         .find(|mount| {
