@@ -78,13 +78,14 @@ fn doubtful_mount<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a Net
 
 fn booted(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     let record = ctx.ledger.host(&guest.host);
-    record.since.or(record.booted)
+    record.booted.or(record.since)
 }
 
 /// The mount points that the host of `guest` has reported in its present boot.
 fn mounted_now<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a BTreeSet<String>> {
     let observed = ctx.seen.equipment.get(&guest.host)?;
-    (observed.reported?.civil >= booted(ctx, guest)?).then_some(&observed.mounted)
+    let joined = ctx.ledger.host(&guest.host).since;
+    (Some(observed.reported?.civil) >= joined).then_some(&observed.mounted)
 }
 
 /// Whether `server` has come up only after that time, or has been off since before it.
