@@ -46,8 +46,12 @@ impl LearnedLoadView {
     }
 }
 
-/// Whether a risen idle level has ended a long use of this guest, and it has been running since.
+/// Whether a risen idle level has ended a long use of this guest, and it has been running on its
+/// host since.
 pub(super) fn is_idle_by_risen_level(ledger: &Ledger, vmid: Vmid) -> bool {
     let rose_at = ledger.uses.ended_by_level.get(&vmid);
-    rose_at.zip(ledger.guest(vmid).runs()).is_some_and(|(rose_at, run)| run.at <= *rose_at)
+    let record = ledger.guest(vmid);
+    rose_at
+        .zip(record.runs())
+        .is_some_and(|(rose_at, run)| run.at <= *rose_at && record.arrived() <= Some(*rose_at))
 }

@@ -13,7 +13,7 @@ use super::settings::{
 };
 use super::{load, peaks};
 use crate::facts::{Facts, Guest};
-use crate::ledger::{Entry, IdleLevel};
+use crate::ledger::{Entry, IdleLevel, LastUse};
 
 /// The history of a guest is read no more often than this.
 const READ_EVERY: Duration = Duration::from_hours(1);
@@ -121,7 +121,9 @@ fn ends_long_use(facts: &Facts<'_>, guest: Guest<'_>, watch: &IdleWatch, level: 
     let Some(load) = record.and_then(|record| record.last_load).map(LoadFigures::load) else {
         return false;
     };
-    if began.is_none_or(|began| facts.now < began + WHOLE_DAY) {
+    // A journal of schema 13 does not say when a use began.
+    let goes_on = uses.guests.get(&guest.vmid) == Some(&LastUse::Ongoing);
+    if !began.map_or(goes_on, |began| began + WHOLE_DAY <= facts.now) {
         return false;
     }
 
