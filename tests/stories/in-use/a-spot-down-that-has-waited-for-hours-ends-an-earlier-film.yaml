@@ -14,7 +14,7 @@ policy:
   policies: [{ name: evenings, hosts: [host2], run: [{ from: "17:00", to: "23:00" }] }]
 begins: Mon 16:00
 events:
-  - { at: "Mon 17:30", load: { guest: 201, cpu: 40%, network: 2 MB/s } }
+  - { at: "Mon 17:30", load: { guest: 201, cpu: 40%, network: 2 MB/s, bursts: { every: 4m, for: 1m } } }
   - { at: "Mon 17:55", backup: { host: host2, guests: [202], for: 3h } }
   - { at: "Mon 18:00", down: host2, yes: true }
   - { at: "Mon 22:30", load: { guest: 201, cpu: 1%, network: 0 kB/s, received: 0 kB/s, disk: 0 kB/s } }

@@ -286,8 +286,9 @@ fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch)
     let has_load = |guest: &Guest<'_>| match awaited {
         Awaited::All => use_state(ctx, *guest) != UseState::Unused,
         Awaited::InUseAfter(command) => {
-            let stretch = load_record(ctx, *guest).and_then(|record| record.stretch);
-            use_state(ctx, *guest).is_in_use() && stretch.is_some_and(|load| load.since > command)
+            // A use that has only just begun is not in the journal yet.
+            let began = ctx.ledger.uses.began(guest.vmid, ctx.now);
+            use_state(ctx, *guest).is_in_use() && began.is_none_or(|began| began > command)
         }
         Awaited::None => false,
     };
