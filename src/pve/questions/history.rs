@@ -34,6 +34,10 @@ impl ApiJob<'_> {
         let endpoints = self.context.endpoints();
         let call =
             history::traffic_of_host(&self.context.client, &to, endpoints.node(host), &guests);
-        Ok(Answer::HostTraffic(self.at(&to, call).await?))
+        let traffic = self.at(&to, call).await?;
+        if traffic.minutes.is_empty() {
+            return Err("it has no values for the last hour".to_owned());
+        }
+        Ok(Answer::HostTraffic(traffic))
     }
 }
