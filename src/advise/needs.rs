@@ -288,8 +288,8 @@ fn windows_for(
 
 fn irregular_use_note(guest: &str, times: usize) -> String {
     format!(
-        "{guest} was used {times} times outside the regular hours. A door at its address starts it \
-         when somebody connects. With `knock: true` in its rule, a wake-up packet starts it."
+        "{guest} was used {times} times outside these hours. To have it started on demand, give it \
+         a door at its address, or `knock: true` in its rule for wake-up packets."
     )
 }
 

@@ -185,8 +185,10 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
         String::new()
     };
     let stops = week.interruptions_a_day;
-    out +=
-        &format!("\n{}\n", text(console, "  ", &format!("{moves}Interruptions a day: {stops}.")));
+    out += &format!(
+        "\n{}\n",
+        text(console, "  ", &format!("{moves}Stops and restarts of guests a day: {stops}."))
+    );
 
     let missed = week.missed.iter().map(|missed| {
         let length = about(missed.until.duration_since(missed.from).unsigned_abs());
@@ -197,7 +199,11 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
         )
     });
     out += &match missed.collect::<Vec<_>>().as_slice() {
-        [] => text(console, "  ", "No guest would have been off while it was in use."),
+        [] => text(
+            console,
+            "  ",
+            "No guest would have been off while somebody used it. A guest's own night jobs do not run while its host is off.",
+        ),
         some => {
             text(console, "  ", "These guests were in use, and would have been off:")
                 + &items(console, some)

@@ -158,6 +158,9 @@ impl Interview<'_> {
         let rows: Vec<_> = listed.iter().map(|guest| row(&home, guest)).collect();
         self.say(&format!("These guests are off whenever {host} is. Which must stay reachable?"))?;
         show(table(self.console, &rows))?;
+        self.say(&format!(
+            "A guest that you name keeps {host} on, unless another host can take it."
+        ))?;
 
         let read = |typed: &str| selection(&home, &listed, typed);
         let selected = self.text(

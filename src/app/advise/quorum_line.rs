@@ -148,7 +148,7 @@ pub fn choose(
     let mut steps = procedure.steps(change);
     steps.retain(|step| !step.reverts);
 
-    let note = "spot never changes corosync.conf itself. Finish here before you begin. Then \
+    let note = "spot never changes corosync.conf itself. Save your answers before you do step 1. \
                 `spot quorum --advise` shows these steps again, and how to revert them.";
     show(
         title(console, "Steps")

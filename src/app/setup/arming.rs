@@ -76,7 +76,7 @@ impl ConfigEdit {
     /// One line for each change.
     fn describe(&self) -> Vec<String> {
         let mode = self.mode.map(|mode| match mode {
-            Mode::Act => "spot switches hosts and moves guests by itself (`mode: act`).".to_owned(),
+            Mode::Act => "spot switches hosts and guests by itself (`mode: act`).".to_owned(),
             Mode::DryRun => {
                 "spot no longer acts by itself, so hosts that are off stay off.".to_owned()
             }

@@ -30,8 +30,6 @@ use crate::terminal::{Exit, output};
 /// Any port of this machine.
 const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 const WORLD: &str = include_str!("stock.yaml");
-/// With these votes, the always-on host has the quorum alone.
-const RAISED_VOTES: u32 = 3;
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
 const TOKEN: &str = "spot@pve!spot";
@@ -180,7 +178,8 @@ fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> 
 
     let mut choices = vec!["End the demo".to_owned(), "Run the setup again".to_owned()];
     if host.can_raise_votes() {
-        choices.push(format!("I have changed the votes ({RAISED_VOTES} for {})", host.node));
+        let votes = host.raised_votes();
+        choices.push(format!("I have changed the votes ({votes} for {})", host.node));
     }
 
     loop {
@@ -309,10 +308,15 @@ impl SimulatedHost {
         Ok(())
     }
 
-    /// Whether each host has one vote, and [`RAISED_VOTES`] would outweigh all the others.
+    /// With these votes, the always-on host has the quorum alone.
+    fn raised_votes(&self) -> u32 {
+        locked(&self.world).hosts().map(|host| host.votes).sum()
+    }
+
+    /// Whether there are two or three hosts with one vote each.
     fn can_raise_votes(&self) -> bool {
         let votes: Vec<u32> = locked(&self.world).hosts().map(|host| host.votes).collect();
-        (2..=RAISED_VOTES as usize).contains(&votes.len()) && votes.iter().all(|votes| *votes == 1)
+        (2..=3).contains(&votes.len()) && votes.iter().all(|votes| *votes == 1)
     }
 
     fn are_all_hosts_up(&self) -> bool {
@@ -322,7 +326,7 @@ impl SimulatedHost {
     /// Edits corosync.conf and lets every host load it.
     fn raise_votes(&self) {
         output::remark("(In this demo, corosync.conf has now been changed for you.)");
-        let edit = Event::EditVotes { host: self.node.clone(), votes: RAISED_VOTES };
+        let edit = Event::EditVotes { host: self.node.clone(), votes: self.raised_votes() };
         let now = self.clock.now().monotonic;
         let script = [edit, Event::RaiseConfig(true)].map(|event| Scripted::after(now, event));
         locked(&self.world).add_script(script.into());
