@@ -47,7 +47,7 @@ pub const ROWS: &[Row] = &[
     ("down/ends", "your request to keep {host} off ends at {until}", ""),
     (
         "down/applies_again",
-        "the earlier request to turn {host} off then applies again, so it turns off as soon as it can",
+        "the earlier request to turn {host} off then applies again: it turns off as soon as it can",
         "",
     ),
     ("down/then", "after that, {off}", ""),

@@ -5,7 +5,7 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     (
         "backup_wakes",
-        "A host is not woken for a backup if it has not been used since its last one, and no other host needs it.",
+        "A host is not woken for a backup if it has not been used since its last one. The exception is a host that another one needs.",
         "",
     ),
     // What would save the hours.

@@ -443,7 +443,7 @@ tokens:";
     let door = "navidrome: { guest: 112, address: 192.168.1.60, ports: [4533] }";
     assert!(home.read("spot.yaml").contains(door), "{advice:#}");
     assert!(
-        fate(&advice, 111).1.contains("always busy") && hours_off(&advice) > 90.0,
+        fate(&advice, 111).1.contains("even if it is in use") && hours_off(&advice) > 90.0,
         "{advice:#}"
     );
     assert_eq!(home.spot(&["check"]).0, 0);

@@ -60,7 +60,7 @@ codes:
     events:
       - { at: "Mon 09:29", answers: { host: host2, path: /status, method: POST, how: hang } }
       - { at: "Mon 09:30", down: host2, yes: true }
-      - { at: "Mon 09:33", task: { host: host2, kind: stopall, for: 20m } }
+      - { at: "Mon 09:31", task: { host: host2, kind: stopall, for: 20m } }
 
   traffic_uncounted:
     guests: [{ vmid: 130, kind: vm, host: host2, hostpci: ["0000:03:00"], config: { net0: "" }, disks: [{ storage: nas }] }]

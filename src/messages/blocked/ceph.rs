@@ -20,7 +20,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "ceph/domain",
-        "Ceph may keep several copies on {host}, because the rule of pool {pool} does not choose a different host for each",
+        "Ceph may keep several copies on {host}, because the rule of pool {pool} allows that",
         "give the pool a CRUSH rule with the failure domain host and a single `step emit`; `ceph osd crush rule dump` shows the rules",
     ),
     (

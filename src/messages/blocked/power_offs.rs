@@ -55,7 +55,7 @@ pub(super) const ROWS: &[Row] = &[
     ),
     (
         "stays_on_daily/room",
-        "on six days in a row, {host} or another host has stayed on only for {guests}, which no always-on host can take",
+        "for six days, {guests} kept {host} or another host on, because no always-on host has room",
         "`spot plan` shows what would let {host} sleep",
     ),
     (

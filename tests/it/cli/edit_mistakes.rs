@@ -400,14 +400,14 @@ policies:
 }
 
 #[test]
-fn needs_that_names_a_machine_is_told_that_it_takes_only_guests() {
+fn needs_may_name_a_machine() {
     let world = format!("{WORLD}machines: [{{ name: filer, mac: 'a8:a1:59:00:00:0c' }}]\n");
     let home = Home::of(&world, &POLICY.replace("[truenas]", "[filer]"));
 
-    for command in [&["check", "--live"][..], &["doctor"]] {
-        let (_, said) = home.run(command);
-        assert!(said.contains("`needs` takes only guests, and filer is a host or a"), "{said}");
-    }
+    let (_, said) = home.run(&["check", "--live"]);
+
+    assert!(said.contains("policies: 1 file, valid"), "{said}");
+    assert!(!said.contains("filer"), "{said}");
 }
 
 #[test]
