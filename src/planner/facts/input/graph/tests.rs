@@ -151,7 +151,7 @@ fn the_manual_has_the_table_of_the_kinds() {
     let page = include_str!("../../../../../docs/needs.md");
 
     for (kind, beginning) in [
-        (Kind::Declared, "a guest in `needs`"),
+        (Kind::Declared, "a guest, host or machine in `needs`"),
         (Kind::Disk, "a disk"),
         (Kind::Start, "a CD-ROM image"),
         (Kind::Optional, "an optional mount point"),
