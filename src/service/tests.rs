@@ -1172,7 +1172,7 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
     }
 
     let question = reply_text(home.ask(Command::TestWake { host: "host3".into() }).await.0);
-    assert!(question.contains("manual starts of guest 201 and guest 202"), "{question}");
+    assert!(question.contains("when guest 201 and guest 202 were started"), "{question}");
 
     home.ask_as(down("host3"), true).await;
     home.service.backend.guests[0] = guest(201, Stopped);
