@@ -263,15 +263,20 @@ impl Hooks for Observer {
             eprintln!("{now:.0}: {} → {}", warning.sentence, warning.remedy);
             seen.warnings += 1;
 
-            let morning = after(next_morning(world.zone(), now));
-            let named = warning.remedy.split("spot learn ").skip(1);
-            let guests = named.filter_map(|rest| {
-                rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
-            });
-            seen.answers.extend(guests.filter(|_| self.answers).map(|vmid| (morning, Vmid(vmid))));
+            if self.answers {
+                let morning = after(next_morning(world.zone(), now));
+                seen.answers.extend(never_idle(&warning.sentence).map(|vmid| (morning, vmid)));
+            }
         }
         lasts
     }
+}
+
+/// The guests for which a warning leads to `spot learn`: directly for one, and through `spot why`
+/// for several.
+fn never_idle(warning: &str) -> impl Iterator<Item = Vmid> {
+    let (cause, _) = warning.split_once("never idle").unwrap_or_default();
+    cause.split("guest ").skip(1).filter_map(|rest| rest.split(' ').next()?.parse().ok().map(Vmid))
 }
 
 fn next_morning(zone: &TimeZone, now: Timestamp) -> Timestamp {
